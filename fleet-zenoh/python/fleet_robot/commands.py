@@ -110,7 +110,7 @@ class Command:
 
 
 class Drive(Command):
-    """Drive to `x`, `y`, in metres. `heading`, in radians, and the name `site` are there if the map has them.
+    """Drive to `x`, `y`, in metres. `heading`, in radians, and the name `site` are there if the stop or the map has them.
 
     With `Robot(extends=True)` that is only the first point, and more come while the body drives. Follow `next_corner` then.
     """

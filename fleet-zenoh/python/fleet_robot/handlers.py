@@ -13,6 +13,7 @@ import types
 from collections import deque
 from typing import Any, Awaitable, Callable, Generator
 
+from .cleanup import is_cleaning_up
 from .commands import TICK, Blocked, Command, Drive, Json, Settings, Validity, Work, now
 
 log = logging.getLogger("fleet")
@@ -60,6 +61,7 @@ class Handlers:
         self.functions, self.loop = functions, loop
         self.troubles: dict[str, str] = {}  # why the body is unavailable, by function
         self.closed = False
+        self.localisations: int | None = None  # the latest reading
         self.configuring = threading.Lock()
         self.waits = threading.Lock()  # held by the one thread that waits for its turn to configure
         self.settings: deque[Settings] = deque(maxlen=1)  # the latest, until they are applied
@@ -115,6 +117,7 @@ class Run:
     def __init__(self, handlers: Handlers, handler: Callable[[Any], Any], command: Command, validity: Validity) -> None:
         self.handlers, self.handler, self.command, self.validity = handlers, handler, command, validity
         self.task: asyncio.Task[Any] | None = None
+        self.awaitable: object = None
         self.cancelled = False
         self.halting = False  # the `halt` function may have cut the handler short
         self.ended = False
@@ -189,7 +192,7 @@ class Run:
 
     async def run_async(self, awaitable: Awaitable[Any]) -> None:
         """Runs an `async` handler to its end."""
-        self.task = asyncio.current_task()
+        self.task, self.awaitable = asyncio.current_task(), awaitable
         try:
             if not self.validity.left() and inspect.iscoroutine(awaitable):
                 awaitable.close()
@@ -207,7 +210,7 @@ class Run:
         validity = self.validity
         error: BaseException | None = None
         while True:
-            if now() >= validity.deadline and not validity.left() and not validity.raised:
+            if now() >= validity.deadline and not validity.left() and not self.is_ending():
                 error = asyncio.CancelledError()
             if isinstance(error, asyncio.CancelledError) and validity.end:
                 validity.seen = validity.raised = True
@@ -230,9 +233,13 @@ class Run:
         else:
             self.cancel()
 
+    def is_ending(self) -> bool:
+        """Whether the handler stops the body already."""
+        return self.validity.raised or is_cleaning_up(self.awaitable)
+
     def cancel(self) -> None:
         """Cancels an `async` handler, but only once: a second time would break off the `finally` that stops the body."""
-        if self.task is not None and not self.cancelled and not self.validity.raised:
+        if self.task is not None and not self.cancelled and not self.is_ending():
             self.cancelled = True
             self.task.cancel()
 

@@ -156,19 +156,37 @@ class Robot:
         health: Reading[Iterable[Mapping[str, str]]] | None = None,
         unavailable: Reading[str] | None = None,
         radius: Reading[SupportsFloat] | None = None,
+        pose_age: Reading[SupportsFloat] | None = None,
+        localisations: Reading[int] | None = None,
+        fallen: Reading[bool] | None = None,
+        manual: Reading[bool] | None = None,
     ) -> None:
         """Starts `robot`, and serves it until Ctrl-C, SIGTERM or `stop`. Raises `ProgramError` if it does not start.
 
         A thread calls these functions ten times a second. Each may return `None`. `pose` returns x, y and heading; `battery`
         the level from 0 to 1; `load` how much the body carries; `health` a list of `{"name", "level", "message"}`;
-        `unavailable` why the body can take no task; and `radius` its present radius, if a load changes that.
+        `unavailable` why the body can take no task; and `radius` its present radius, if a load or a fall changes that.
+        `pose_age` returns the seconds since the pose was measured; `fallen` whether the body lies on the floor; and `manual`
+        whether a person steers it. `localisations` counts how often the body was localised anew: after each increase the
+        fleet believes the pose, wherever that is. Do not count a reset of the odometry.
 
         If the variable FLEET_BODY_SOCKET is set, this starts nothing and connects there.
         """
         with contextlib.suppress(RuntimeError):
             asyncio.get_running_loop()
             raise TypeError("an event loop runs already: write `await robot.serve(...)`")
-        serving = self.serve(pose=pose, battery=battery, load=load, health=health, unavailable=unavailable, radius=radius)
+        serving = self.serve(
+            pose=pose,
+            battery=battery,
+            load=load,
+            health=health,
+            unavailable=unavailable,
+            radius=radius,
+            pose_age=pose_age,
+            localisations=localisations,
+            fallen=fallen,
+            manual=manual,
+        )
         if sys.version_info < (3, 10) and threading.current_thread() is threading.main_thread():
             # There, locks and queues belong to the loop that was current when the user made them.
             asyncio.get_event_loop().run_until_complete(serving)
@@ -184,6 +202,10 @@ class Robot:
         health: Reading[Iterable[Mapping[str, str]]] | None = None,
         unavailable: Reading[str] | None = None,
         radius: Reading[SupportsFloat] | None = None,
+        pose_age: Reading[SupportsFloat] | None = None,
+        localisations: Reading[int] | None = None,
+        fallen: Reading[bool] | None = None,
+        manual: Reading[bool] | None = None,
     ) -> None:
         """Like `run`, on the event loop that runs already. To cancel it halts the body and ends `robot` at once."""
         if "drive" not in self._functions:
@@ -196,6 +218,10 @@ class Robot:
             "health": health,
             "unavailable": unavailable,
             "radius": radius,
+            "pose_age": pose_age,
+            "localisations": localisations,
+            "fallen": fallen,
+            "manual": manual,
         }
         for name, function in readings.items():
             if callable(function):

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 import math
-from typing import Any, Callable
+from typing import Any, Callable, Iterable
 
 from .commands import Json
 from .handlers import Handlers
@@ -27,6 +27,13 @@ def pose(value: Any) -> list[float] | None:
     if len(numbers) != 3:
         raise ValueError(f"give x, y and heading, not {len(numbers)} numbers")
     return numbers if all(map(math.isfinite, numbers)) else None
+
+
+def pose_age(value: Any) -> float:
+    # The clock of a sensor may be a little ahead.
+    if not -0.1 <= float(value) < math.inf:
+        raise ValueError(f"give the seconds since the pose was measured, not {value}")
+    return max(float(value), 0.0)
 
 
 def battery(value: Any) -> float:
@@ -64,7 +71,11 @@ def unavailable(value: Any) -> str | None:
 
 
 FIELDS: dict[str, Callable[[Any], object]] = {
+    "localisations": int,  # before the pose, so that it never vouches for an older one
+    "pose_age": pose_age,
     "pose": pose,
+    "fallen": lambda value: bool(value) or None,
+    "manual": lambda value: bool(value) or None,
     "battery": battery,
     "load": load,
     "radius": lambda value: size("radius", value),
@@ -73,22 +84,37 @@ FIELDS: dict[str, Callable[[Any], object]] = {
 }
 
 
-def read(handlers: Handlers, before: Json) -> Json:
-    """The state now. What a function cannot tell is unknown, and a function that fails makes the body unavailable."""
-    state: Json = {"pose": None}
-    for name, convert in FIELDS.items():
+def read_fields(handlers: Handlers, names: Iterable[str], before: Json) -> Json:
+    """What a function cannot tell is left out, and a function that fails makes the body unavailable."""
+    state: Json = {}
+    for name in names:
         if name not in handlers.functions:
             continue
         try:
             value = handlers.call(handlers.functions[name])
-            if value is not None and (value := convert(value)) is not None:
+            if value is not None and (value := FIELDS[name](value)) is not None:
                 state[name] = value
             handlers.troubles.pop(name, None)
         except BaseException as error:
             handlers.fails(name, error)
-            # To leave the checks out would say that all is in order.
-            if name == "health" and name in before:
+            # To leave these out would say that all is in order.
+            if name in ("health", "fallen", "manual") and name in before:
                 state[name] = before[name]
+    return state
+
+
+def read(handlers: Handlers, before: Json) -> Json:
+    """The state now."""
+    state: Json = {"pose": None, **read_fields(handlers, FIELDS, before)}
+    if "pose_age" in state and (later := read_fields(handlers, ["pose_age"], before)):
+        # A new pose has come meanwhile, and the one that was read may be either.
+        if later["pose_age"] < state["pose_age"]:
+            later["pose"] = read_fields(handlers, ["pose"], before).get("pose")
+        state.update(later)
+    if (count := state.pop("localisations", None)) is not None:
+        if handlers.localisations is not None and count > handlers.localisations:
+            state["localised"] = True
+        handlers.localisations = count
     reasons = [*filter(None, [state.get("unavailable")]), *handlers.troubles.copy().values()]
     if reasons:
         state["unavailable"] = text("; ".join(reasons))

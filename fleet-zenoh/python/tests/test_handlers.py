@@ -27,6 +27,39 @@ class Async(Case):
         self.assertEqual(self.answer(), {"is": "stopped"})
         self.assertEqual(self.events, ["moves", "stands"])
 
+    def test_neither_a_halt_nor_the_expiry_breaks_off_the_last_finally(self):
+        @self.robot.drive
+        async def drive(to):
+            try:
+                await asyncio.sleep(0)
+            finally:
+                self.events.append("brakes")
+                await asyncio.sleep(BRIEF + 0.1)
+                self.events.append("stands")
+
+        self.start()
+        self.command("drive", BRIEF)
+        self.happens("brakes")
+        self.halt()
+        self.assertEqual(self.answer(), {"is": "stopped"})
+        self.assertEqual(self.events, ["brakes", "stands"])
+
+    def test_a_finally_with_more_work_after_it_is_cancelled(self):
+        @self.robot.work
+        async def work(job):
+            try:
+                self.events.append("reaches")
+            finally:
+                await asyncio.sleep(BRIEF)
+            self.events.append("grips")
+
+        self.start()
+        self.command("work")
+        self.happens("reaches")
+        self.halt()
+        self.assertEqual(self.answer(), {"is": "stopped"})
+        self.assertEqual(self.events, ["reaches"])
+
     def test_the_cleanup_after_a_refused_permit_is_not_cancelled(self):
         @self.robot.work
         async def work(job):

@@ -288,22 +288,6 @@ impl Commands {
         self.queue.front()
     }
 
-    /// The points of the open drive, if it has this `id` and no later order has replaced it. The body may end it at any of
-    /// them: its answer can cross the later ones.
-    pub(super) fn goals(&self, id: u64) -> impl Iterator<Item = &Goal> {
-        let is_meant = self
-            .open
-            .as_ref()
-            .is_some_and(|open| open.is_wanted && open.term.id == id);
-        let first = match self.queue.front() {
-            Some(Act::Drive(goal)) if is_meant => Some(goal),
-            _ => None,
-        };
-        first
-            .into_iter()
-            .flat_map(|first| [first].into_iter().chain(&self.further))
-    }
-
     /// Since when the body owes the answer to a halt.
     pub(super) fn halted(&self) -> Option<Instant> {
         self.open.as_ref()?.halted

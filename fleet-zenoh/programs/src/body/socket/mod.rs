@@ -16,7 +16,7 @@ use std::task::Waker;
 use std::time::{Duration, Instant};
 use std::{fs, mem};
 
-use fleet_core::drive::Notice;
+use fleet_core::drive::{BodyCommand, BodyState, Mode, Notice, Target};
 use fleet_core::health::{Level, Status};
 use fleet_core::movement::Footprint;
 use fleet_core::resource::Grant;
@@ -33,9 +33,7 @@ use crate::{Wrong, names, out, say, tasks};
 use commands::{Commands, Permit, WorkAt};
 use frame::Origin;
 use listener::{Arrival, Connection, Inbound, Listener};
-use protocol::{
-    Act, Answer, BadLine, Control, End, Goal, Hello, State, ToBody, VERSION, Welcome, Work, shortened,
-};
+use protocol::{Act, BadLine, Control, Goal, Hello, State, ToBody, VERSION, Welcome, Work, shortened};
 use size::StatedSize;
 
 /// The default of `robot.silence`, in seconds.
@@ -57,6 +55,9 @@ pub struct Socket {
     /// That of the latest connection.
     hello: Option<Hello>,
     size: StatedSize,
+    /// That of the latest state line. A body that is gone has not been stood up.
+    mode: Mode,
+    localisations: u64,
     /// How far the body may be from the next line, in metres.
     leeway: Option<f64>,
     commands: Commands,
@@ -140,6 +141,8 @@ impl Socket {
             listener,
             hello: None,
             size: StatedSize::new(),
+            mode: Mode::Automatic,
+            localisations: 0,
             leeway: None,
             commands: Commands::new(robot.battery().is_some()),
             permit: None,
@@ -182,13 +185,14 @@ impl Socket {
                     self.readings
                         .extend(state.health.take().into_iter().flatten().filter_map(status));
                     self.size.follow(&state);
+                    self.mode = state.mode();
+                    self.localisations += u64::from(state.localised == Some(true));
                     (link.heard, link.state) = (at, Some(state));
                 }
                 (Inbound::Answer(answer), Some(link)) => {
                     link.state
                         .iter_mut()
                         .for_each(|state| state.load = answer.load.or(state.load));
-                    let answer = self.checked(answer);
                     self.commands.answered(&answer);
                 }
                 (Inbound::Bad(bad), Some(link)) => {
@@ -268,29 +272,18 @@ impl Socket {
         }
     }
 
-    /// A drive that ends far from its goal has failed, whatever the body says: the work would be done at the wrong place.
-    fn checked(&self, mut answer: Answer) -> Answer {
-        let pose = self.link.as_ref().and_then(|link| link.state.as_ref()?.pose);
-        if let (End::Done, Some([x, y, _])) = (answer.is, pose) {
-            let offs = self
-                .commands
-                .goals(answer.id)
-                .map(|goal| (x - goal.x).hypot(y - goal.y));
-            if let Some(off) = offs.reduce(f64::min).filter(|off| *off > self.tolerance) {
-                answer.is = End::Failed;
-                answer.why = Some(format!(
-                    "the body has ended its drive {off:.2} m from the goal: see robot.goal_tolerance"
-                ));
-            }
-        }
-        answer
+    /// The end of a line that comes without a heading.
+    fn line_to(&self, to: Point) -> Target {
+        let mut target = Target::new(to.into());
+        target.leeway = self.leeway;
+        target
     }
 
-    fn goal(&self, to: Place, leeway: Option<f64>) -> Option<Goal> {
+    fn goal(&self, to: Target) -> Option<Goal> {
         let with_start = self.map.0.with_start();
         let point = with_start
             .as_ref()
-            .map_or(to.point(), |(map, _)| map.point_of(to))?;
+            .map_or(to.place.point(), |(map, _)| map.point_of(to.place))?;
         let location = with_start
             .as_ref()
             .and_then(|(map, start)| match self.rides_lifts() {
@@ -301,21 +294,33 @@ impl Socket {
         Some(Goal {
             x,
             y,
-            heading: location
-                .and_then(|at| at.heading)
+            heading: to
+                .heading
+                .or(location.and_then(|at| at.heading))
                 .map(|heading| self.origin.heading_to_body(heading)),
             site: location.and_then(|at| at.name).map(str::to_owned),
-            leeway,
+            leeway: to.leeway,
         })
     }
 
-    fn set_out(&mut self, to: Place, leeway: Option<f64>, now: Instant) {
+    fn add_line(&mut self, to: Target, now: Instant) -> bool {
+        let goal = self
+            .goal(to)
+            .filter(|_| self.hello.is_some_and(|hello| hello.extends));
+        let is_extended = goal.is_some_and(|goal| self.commands.extend(goal));
+        if is_extended {
+            self.go_on(now);
+        }
+        is_extended
+    }
+
+    fn set_out(&mut self, to: Target, now: Instant) {
         let grant = self.grant.take();
-        let Some(drive) = self.goal(to, leeway).map(Act::Drive) else {
+        let Some(drive) = self.goal(to).map(Act::Drive) else {
             self.halt(now);
             return self
                 .commands
-                .fail(format!("the robot has no map with the place {to:?}"));
+                .fail(format!("the robot has no map with the place {:?}", to.place));
         };
         let enter = grant.into_iter().flat_map(|Grant { slots, epoch }| {
             slots.into_iter().map(move |slot| Act::Enter {
@@ -383,23 +388,40 @@ fn status(reading: protocol::Reading) -> Option<Status> {
 }
 
 impl Body for Socket {
+    fn read_state(&self) -> BodyState {
+        let mut state = super::state_of(self);
+        let stated = self.state().and_then(State::pose_age).zip(self.link.as_ref());
+        state.pose_age = stated.map(|(age, link)| age + link.heard.elapsed());
+        (state.mode, state.localisations) = (self.mode, self.localisations);
+        state.goal_tolerance = Some(self.tolerance);
+        state
+    }
+
+    fn obey(&mut self, command: BodyCommand<'_>, now: Instant) -> bool {
+        match command {
+            BodyCommand::Drive(mut to) => {
+                // A ride in a lift has no line to keep to.
+                to.leeway = None;
+                self.set_out(to, now);
+            }
+            // A turn is a drive to where the body stands.
+            BodyCommand::Follow(to) | BodyCommand::Turn(to) => self.set_out(to, now),
+            BodyCommand::Extend(to) => return self.add_line(to, now),
+            _ => return super::give(command, self, now),
+        }
+        true
+    }
+
     fn drive(&mut self, to: Place, now: Instant) {
-        self.set_out(to, None, now);
+        self.set_out(Target::new(to), now);
     }
 
     fn follow(&mut self, to: Point, now: Instant) {
-        self.set_out(to.into(), self.leeway, now);
+        self.set_out(self.line_to(to), now);
     }
 
     fn extend(&mut self, to: Point, now: Instant) -> bool {
-        let goal = self
-            .goal(to.into(), self.leeway)
-            .filter(|_| self.hello.is_some_and(|hello| hello.extends));
-        let is_extended = goal.is_some_and(|goal| self.commands.extend(goal));
-        if is_extended {
-            self.go_on(now);
-        }
-        is_extended
+        self.add_line(self.line_to(to), now)
     }
 
     fn footprint(&self) -> Footprint {

@@ -2,8 +2,10 @@
 
 use std::collections::BTreeMap;
 use std::fmt::{self, Display};
+use std::time::Duration;
 
 use fleet_core::Invalid;
+use fleet_core::drive::Mode;
 use fleet_core::movement::Footprint;
 use schemars::{JsonSchema, SchemaGenerator};
 use serde::de::DeserializeOwned;
@@ -66,6 +68,15 @@ pub(super) struct State {
     pub(super) seq: u64,
     /// x and y in metres, and the heading in radians. Null if the body does not know where it is.
     pub(super) pose: Option<[f64; 3]>,
+    /// How many seconds before this line the pose was measured.
+    #[schemars(range(min = 0))]
+    pose_age: Option<f64>,
+    /// True in the first line with the pose of a new localisation. A reset of the odometry is none.
+    pub(super) localised: Option<bool>,
+    /// Whether the body lies on the floor.
+    fallen: Option<bool>,
+    /// Whether a person steers the body.
+    manual: Option<bool>,
     /// The level of the battery.
     #[schemars(range(min = 0, max = 1))]
     pub(super) battery: Option<f64>,
@@ -193,7 +204,7 @@ pub(super) enum Act {
 pub(super) struct Goal {
     pub(super) x: f64,
     pub(super) y: f64,
-    /// How to stand there, if the map tells.
+    /// How to stand there, if the stop or the map tells.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) heading: Option<f64>,
     /// The name of the place, if it has one.
@@ -352,8 +363,28 @@ impl State {
         stated(before, self.radius, Footprint::with_radius)
     }
 
+    pub(super) const fn mode(&self) -> Mode {
+        match (self.fallen, self.manual, &self.unavailable) {
+            (Some(true), ..) => Mode::Fallen,
+            (_, Some(true), _) => Mode::Manual,
+            (.., Some(_)) => Mode::Unavailable,
+            _ => Mode::Automatic,
+        }
+    }
+
+    pub(super) fn pose_age(&self) -> Option<Duration> {
+        let seconds = self.pose_age?.min(u32::MAX.into());
+        Duration::try_from_secs_f64(seconds).ok()
+    }
+
     fn checked(self) -> Result<Self, BadLine> {
         self.footprint(Footprint::new())?;
+        if let Some(age) = self.pose_age.filter(|age| *age < 0.0) {
+            return Err(BadLine::new(
+                "pose_age",
+                format_args!("must not be negative, but is {age}"),
+            ));
+        }
         if let Some(level) = self.battery.filter(|level| !(0.0..=1.0).contains(level)) {
             return Err(BadLine::new(
                 "battery",
@@ -432,6 +463,8 @@ mod tests {
             (r#"{"seq":1,"radius":-0.5}"#, "radius"),
             (r#"{"pose":[1,2,0]}"#, "seq"),
             (r#"{"seq":-1}"#, "seq"),
+            (r#"{"seq":1,"pose_age":-1}"#, "pose_age"),
+            (r#"{"seq":1,"fallen":"yes"}"#, "fallen"),
             (r#"{"seq":1,"pose":[1,2]}"#, "pose"),
             (r#"{"seq":1,"pose":[1,"2",0]}"#, "pose[1]"),
             (r#"{"seq": 1, "pose": [NaN, 2, 0]}"#, "pose"),
