@@ -237,3 +237,20 @@ fn a_stop_has_an_action_that_some_robot_must_announce() {
         "{error}"
     );
 }
+
+#[test]
+fn a_stop_has_a_heading_in_radians() {
+    let folder = folder("headings");
+    let read = |heading: &str| {
+        let text = format!(
+            "open_floor = {{ width = 9.0, height = 9.0 }}\n[[robots]]\n\
+             [[task]]\nname = 'a'\nstops = [{{ x = 1.0, y = 1.0, heading = {heading} }}]\n"
+        );
+        open(write(&folder, "headings.toml", text))
+    };
+    assert_eq!(task(&read("1.5").unwrap(), "a").task.heading(0), Some(1.5));
+    for heading in ["90", "nan"] {
+        let error = read(heading).unwrap_err().to_string();
+        assert!(error.contains("stops[0].heading: must be"), "{error}");
+    }
+}

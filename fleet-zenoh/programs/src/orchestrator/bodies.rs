@@ -11,13 +11,15 @@ use tracing::{info, warn};
 
 /// The time between two looks at the robots.
 const LOOK: Duration = Duration::from_millis(500);
+/// On a bad link, the news of a body can lapse while its robot is still heard. That is no end yet.
+const LAPSE: Duration = Duration::from_secs(5);
 
 /// A robot that is heard, and the condition of its body.
 type Heard = (RobotId, Option<Condition>);
 
 pub(super) struct BodyLog {
-    /// The name of the condition that was last logged.
-    logged: BTreeMap<RobotId, &'static str>,
+    /// The name of the condition that was last logged, and when it was last seen.
+    logged: BTreeMap<RobotId, (&'static str, Instant)>,
     /// The node's thread must not wait for the log.
     looks: (Sender<Vec<Heard>>, Receiver<Vec<Heard>>),
     looked: Instant,
@@ -36,10 +38,14 @@ impl BodyLog {
     pub(super) fn keep(&mut self, node: &Handle) {
         for (robot, body) in self.looks.1.try_iter().flatten() {
             if let Some(body) = body {
-                if self.logged.insert(robot, body.name()) != Some(body.name()) {
+                let former = self.logged.insert(robot, (body.name(), Instant::now()));
+                if former.is_none_or(|(name, _)| name != body.name()) {
                     warn!("{} {}", names::robot(robot), names::condition(&body));
                 }
-            } else if let Some(former) = self.logged.remove(&robot) {
+            } else if let Some(&(former, seen)) = self.logged.get(&robot)
+                && seen.elapsed() >= LAPSE
+            {
+                self.logged.remove(&robot);
                 info!("{} no longer reports: {former}", names::robot(robot));
             }
         }

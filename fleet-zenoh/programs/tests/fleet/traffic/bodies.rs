@@ -184,7 +184,12 @@ fn after_a_jump_both_places_stay_taken_until_the_pose_is_back() {
     assert!(reported(&site.fleet, "b", "pose", "WARN").contains(DOUBT));
     site.until_incidents(&[("robot:b", "doubted-pose")]);
     assert!(site.counts_one("pose in doubt"));
-    site.shows("events data", DOUBT);
+    let data = site.fleet.folder.join("data");
+    until("the event log has it", || {
+        out(&site.fleet.ctl(&["events", data.to_str().unwrap()]))
+            .contains(DOUBT)
+            .then_some(())
+    });
     assert!(site.a.nearest_to(B) >= 0.8 && site.b.body().commands.is_empty());
 
     site.b.body().bias = [0.0; 2];
@@ -335,8 +340,8 @@ fn only_an_operator_confirms_a_pose_and_the_audit_has_it() {
     let bob = anna.with(token(&fleet, "bob", "1"));
     for (who, order, code) in [
         (&bob, json!({"all": true}), 403),
-        (&anna, json!({}), 422),
-        (&anna, json!({"all": true, "robots": ["robot-1"]}), 422),
+        (&anna, json!({}), 409),
+        (&anna, json!({"all": true, "robots": ["robot-1"]}), 409),
     ] {
         assert_eq!(
             who.answer("POST", "orders/confirm-pose", &order).0,
