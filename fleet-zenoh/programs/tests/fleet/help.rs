@@ -104,18 +104,12 @@ fn the_daily_commands_come_first_and_each_has_its_man_page() {
     let pages = fs::read_dir(&folder)
         .unwrap()
         .map(|file| file.unwrap().file_name().into_string().unwrap());
-    let mut commands: Vec<String> = pages
-        .filter_map(|page| {
-            Some(
-                page.strip_prefix("fleetctl-")?
-                    .split(['-', '.'])
-                    .next()?
-                    .to_owned(),
-            )
-        })
-        .collect();
+    let name = |page: String| Some(page.strip_prefix("fleetctl-")?.split('.').next()?.to_owned());
+    let names = Vec::from_iter(pages.filter_map(name));
+    let mut commands = names.clone();
+    // The page of a subcommand begins with the name of its command.
+    commands.retain(|name| !names.iter().any(|other| name.starts_with(&format!("{other}-"))));
     commands.sort();
-    commands.dedup();
     listed.sort_unstable();
     assert_eq!(listed, commands);
 }
