@@ -408,7 +408,7 @@ impl<B: Body> Executor<B> {
                 intent,
                 ..self.machine.posture(now)
             },
-            stands: motion.has_stopped() && !self.stage.is_active(),
+            stands: (motion.has_stopped() || state.is_paused) && !self.stage.is_active(),
             has_charger: matches!(self.goal, Goal::Charger(_)),
             is_charging: self.is_charging(),
             drive: self.stage.drives_to(),

@@ -20,6 +20,9 @@ pub struct BodyState {
     pub localisations: u64,
     /// Whether the body takes commands.
     pub mode: Mode,
+    /// Whether the body stands although it is still busy: it cannot end its drive here, and goes on after the next
+    /// [`renew`](super::Body::renew). It keeps its floor, and confirms a halt.
+    pub is_paused: bool,
     /// See [`Body::battery`](super::Body::battery).
     pub battery: Option<f64>,
     /// See [`Body::load`](super::Body::load).

@@ -20,8 +20,6 @@ use crate::place::Point;
 use crate::planted::{self, Bug};
 use crate::time::Time;
 
-/// The first claim that the table takes is one of this many latest.
-const LATE_CLAIMS: usize = 16;
 /// Until the table has a claim, that covers a body within this many metres.
 const CLAIMED: f64 = 0.15;
 
@@ -233,12 +231,7 @@ impl Follower {
         if is_latest && (is_whole || self.whereabouts.has_held()) {
             self.known = Some(told);
             self.is_barred = self.latest == Some(told) && answer.steps.is_none();
-            let is_own = self.whereabouts.has_held()
-                || (1..=self.claims)
-                    .rev()
-                    .take(LATE_CLAIMS)
-                    .any(|claim| self.ticket(boot, claim) == told.ticket);
-            self.whereabouts.note_table(answer.steps.as_ref(), is_own);
+            self.whereabouts.note_table(told.ticket, answer.steps.as_ref());
         }
         if planted::is(Bug::ObeyOldGrant) && self.holding.is_none() {
             let here = self.posture.and_then(|posture| posture.here);
@@ -395,19 +388,16 @@ impl Follower {
         let id = ClaimId {
             table: known.table,
             number: known.number.wrapping_add(1),
-            ticket: self.ticket(boot, self.claims),
+            ticket: scramble(scramble(self.process) ^ (u64::from(boot) << 32 | u64::from(self.claims)))
+                as u32,
         };
         self.latest = Some(id);
+        self.whereabouts.note_claim(id.ticket);
         self.holding = Some(Holding {
             id,
             at: here,
             route: None,
         });
-    }
-
-    /// That of this process's claim with this `count`.
-    fn ticket(&self, boot: u32, count: u32) -> u32 {
-        scramble(scramble(self.process) ^ (u64::from(boot) << 32 | u64::from(count))) as u32
     }
 
     fn repeat(&self, to: NodeId, cx: &mut Context<'_>) {

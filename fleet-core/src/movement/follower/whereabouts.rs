@@ -1,5 +1,7 @@
 //! Where the body was before this process, and where it is while no claim covers it.
 
+use alloc::vec::Vec;
+
 use crate::movement::footprint::{Footprint, metres};
 use crate::movement::message::{Sightings, Steps};
 use crate::movement::roadmap::is_on;
@@ -8,6 +10,8 @@ use crate::planted::{self, Bug};
 
 /// A body can be this many metres outside its room when a process starts: it may have slumped, or braked off its line.
 const SLIP: f64 = 0.5;
+/// The first claim that the table takes is one of this many latest.
+const LATE_CLAIMS: usize = 16;
 /// A sighting follows its body in steps of this many metres.
 const STEP: f64 = 0.05;
 
@@ -15,15 +19,25 @@ const STEP: f64 = 0.05;
 pub(super) struct Whereabouts {
     /// The floor that the table has of an earlier process.
     former: Option<Steps>,
-    /// Whether the table has had a claim of this one.
+    /// Whether the table has had a claim of this one. Until then: the tickets of its claims, the latest first.
     has_held: bool,
+    tickets: Vec<u32>,
     latest: Sightings,
 }
 
 impl Whereabouts {
-    /// The table has these `steps` for the robot, under a claim that `is_own` or is not.
-    pub(super) fn note_table(&mut self, steps: Option<&Steps>, is_own: bool) {
-        self.has_held |= is_own;
+    pub(super) fn note_claim(&mut self, ticket: u32) {
+        if !self.has_held {
+            self.tickets.truncate(LATE_CLAIMS - 1);
+            self.tickets.insert(0, ticket);
+        }
+    }
+
+    /// The table has these `steps` for the robot, under the claim with this `ticket`.
+    pub(super) fn note_table(&mut self, ticket: u32, steps: Option<&Steps>) {
+        if self.tickets.contains(&ticket) {
+            (self.has_held, self.tickets) = (true, Vec::new());
+        }
         self.former = steps
             .filter(|_| !self.has_held && !planted::is(Bug::BelieveRestart))
             .cloned();

@@ -112,12 +112,13 @@ impl Surveyor {
             self.division = Some(Arc::new(division));
         }
         let division = self.division.clone()?;
-        let place = |(robot, base, _): (RobotId, &Base, &Tracked)| {
+        let place = |(robot, base, tracked): (RobotId, &Base, &Tracked)| {
             let is_fixed = self
                 .fixed
                 .binary_search_by_key(&robot, |(fixed, _)| *fixed)
                 .is_ok();
-            let end = base.end();
+            // A robot that must stop will not get to its end, which may lie under the other body.
+            let end = base.end().filter(|_| !tracked.must_stop);
             let part = end.map_or(division.main(), |end| division.part_of_vertex(end));
             (!is_fixed || scene.hears(robot)).then_some((robot, (!is_fixed).then_some(part)))
         };
@@ -184,6 +185,7 @@ impl Surveyor {
                 .kinds
                 .lanes_held(base, base.radius())
                 .into_iter()
+                .chain(scene.kinds.lanes_sighted(base))
                 .chain(anchor);
             held.filter(|(_, size)| *size == 0)
                 .for_each(|(lane, _)| bar(lane, &cause));

@@ -33,7 +33,7 @@ pub(super) struct Contacts(SortedMap<RobotId, Seen>);
 struct Seen {
     at: Point,
     was_fallen: bool,
-    /// When the body last moved without a command, and when its pose was last wrong.
+    /// When the body last moved without a command or by a wrong pose, and when its pose was last wrong.
     displaced: Option<Time>,
     biased: Option<Time>,
     /// From when all others have had the time and the link to stop for it.
@@ -107,7 +107,7 @@ impl Contacts {
             at: body.at,
             ..Seen::default()
         });
-        if (body.is_fallen && !seen.was_fallen) || body.drift != [0.0; 2] {
+        if (body.is_fallen && !seen.was_fallen) || body.drift != [0.0; 2] || body.is_misled {
             (seen.displaced, seen.known) = (Some(now), Time::NEVER);
         }
         if is_good && body.has_process && body.bias == [0.0; 2] {

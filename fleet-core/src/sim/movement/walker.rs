@@ -37,6 +37,8 @@ pub(super) struct Walker {
     pub(super) drift: [f64; 2],
     pub(super) localisations: u64,
     pub(super) is_fallen: bool,
+    /// Whether it has made its last step towards a point that a wrong pose has put elsewhere.
+    pub(super) is_misled: bool,
     /// The true points ahead.
     pub(super) way: VecDeque<Point>,
     /// The stop at which it works, and until when.
@@ -83,6 +85,7 @@ impl Walker {
             drift: [0.0; 2],
             localisations: 0,
             is_fallen: false,
+            is_misled: false,
             way: VecDeque::new(),
             work: None,
             lines: 0,
@@ -115,6 +118,7 @@ impl Walker {
             _ if self.is_fallen => {}
             Command::Line(to) => {
                 (self.stands_at, self.lines) = (None, self.lines + 1);
+                self.is_misled |= self.bias != [0.0; 2];
                 self.way.push_back(shifted(to, self.bias, -1.0));
             }
             Command::Work(stop, service) => self.work = Some((stop, self.now + service)),
@@ -123,7 +127,7 @@ impl Walker {
 
     fn walk(&mut self, seconds: f64) {
         if self.way.is_empty() {
-            self.at = shifted(self.at, self.drift, seconds);
+            (self.at, self.is_misled) = (shifted(self.at, self.drift, seconds), false);
         }
         let share = self
             .stands_at
