@@ -62,8 +62,8 @@ impl<M> Latest<M> {
         self.take_published()
     }
 
-    /// Like [`take`](Self::take), for a topic that keeps nothing.
-    pub(super) fn take_published(&self) -> Option<Result<M, Unreadable>> {
+    /// Like [`take`](Self::take), but does not ask for a kept message, which may be of any age.
+    pub fn take_published(&self) -> Option<Result<M, Unreadable>> {
         let sample = lock(&self.slot).sample.take()?;
         Some(read(&sample, self.decode))
     }

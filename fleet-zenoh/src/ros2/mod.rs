@@ -57,6 +57,7 @@
 //! # }
 //! ```
 
+mod abort;
 mod action;
 pub mod cdr;
 mod fleet;
@@ -75,6 +76,7 @@ mod requests;
 mod service;
 mod worker;
 
+pub use abort::Cause;
 pub use fleet::Ros2Fleet;
 pub use latest::Latest;
 pub use links::link_status;

@@ -3,8 +3,8 @@
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
+use super::abort::{Cause, reason};
 use super::action::{Action, GoalProgress, with_reason};
-use super::cdr;
 use super::latest::Latest;
 use super::message::action::{Feedback, SendGoal};
 use super::message::{GoalState, Pose};
@@ -50,6 +50,8 @@ struct State {
     action: Action,
     /// The latest pose that was measured.
     pose: Option<Pose>,
+    /// When it came.
+    measured: Option<Instant>,
     /// Whether that pose has come since the robot last set out.
     has_new_pose: bool,
     /// The goal that the server has reached since that pose. It only gives the direction of the next drive.
@@ -60,8 +62,10 @@ struct State {
     left: Option<(Instant, f64)>,
     /// How the drive has ended. It stays so until the next command.
     end: Option<Drive>,
-    /// Whether that end is a failure that an obstacle can cause.
-    may_be_blocked: bool,
+    /// Why, if the robot has given up or has stopped short.
+    cause: Option<Cause>,
+    /// Whether the goal was sent in place of a running one.
+    is_replacement: bool,
     readiness: Readiness,
 }
 
@@ -80,7 +84,9 @@ impl Navigator {
                 goal: None,
                 left: None,
                 end: None,
-                may_be_blocked: false,
+                cause: None,
+                is_replacement: false,
+                measured: None,
                 readiness: Readiness::new(get_state),
             }),
         }
@@ -90,7 +96,8 @@ impl Navigator {
     /// as the server refuses or aborts its goal, which Nav2 does during each start and pause.
     ///
     /// The navigator asks `bt_navigator/get_state` once a second. If the server is active, an abort fails the drive at once,
-    /// and refusals fail it after the patience. A server without that service counts as active once it has accepted a goal.
+    /// and refusals and [faults](Cause::Fault) fail it after the patience.
+    /// A server without that service counts as active once it has accepted a goal.
     #[must_use]
     pub const fn with_life_cycle(mut self) -> Self {
         self.follows_life_cycle = true;
@@ -139,16 +146,24 @@ impl Navigator {
 
     /// Like [`drive_facing`](Self::drive_facing), but the former goal is not cancelled. Nav2 takes the new one in its
     /// place, and the robot need not stop. If the server refuses that, the former goal is cancelled after all.
+    ///
+    /// Nav2 plans only once a second. If the old path ends first, the new goal succeeds there. It is then sent once more.
     pub fn replace_goal(&self, x: f64, y: f64, heading: f64, now: Instant) {
         let (request, mut state) = (self.request(x, y, heading), self.lock());
         state.action.replace(&request, now);
         state.begin(Some(request));
+        state.is_replacement = true;
     }
 
-    /// Returns whether an obstacle may be why the drive has [failed](Drive::Failed): the robot has given it up, or has
-    /// stopped before its goal.
+    /// Returns whether an obstacle may be why the drive has [failed](Drive::Failed): the robot has given it up and names no
+    /// other cause, or has stopped before its goal.
     pub fn may_be_blocked(&self) -> bool {
-        self.lock().may_be_blocked
+        matches!(self.cause(), Some(Cause::Obstacle | Cause::Unknown))
+    }
+
+    /// Returns why the drive has [failed](Drive::Failed). `None` if it was refused or cancelled, or found no server.
+    pub fn cause(&self) -> Option<Cause> {
+        self.lock().cause
     }
 
     fn request(&self, x: f64, y: f64, heading: f64) -> SendGoal {
@@ -181,7 +196,12 @@ impl Navigator {
 
     /// Tells the navigator where the robot is. A robot at rest sends no feedback.
     pub fn set_pose(&self, pose: Pose) {
-        self.lock().measure(pose);
+        self.lock().measure(pose, Instant::now());
+    }
+
+    /// Returns when the navigator got its latest [`pose`](Self::pose).
+    pub fn measured(&self) -> Option<Instant> {
+        self.lock().measured
     }
 
     /// Returns whether a pose has come since the robot last set out. A short drive may have no feedback.
@@ -200,15 +220,11 @@ impl Navigator {
         if let Some(end) = &state.end {
             return end.clone();
         }
-        state.may_be_blocked = matches!(
-            progress,
-            GoalProgress::Ended(GoalState::Succeeded | GoalState::Aborted, _)
-        );
         let end = match progress {
             GoalProgress::Idle => return Drive::Idle,
             GoalProgress::Busy => return Drive::Busy,
             GoalProgress::Refused if self.tries_again(state, Setback::Refused, now) => return Drive::Busy,
-            GoalProgress::Ended(GoalState::Aborted, _) if self.tries_again(state, Setback::Aborted, now) => {
+            GoalProgress::Ended(GoalState::Succeeded, _) if state.repeats_replacement(now) => {
                 return Drive::Busy;
             }
             GoalProgress::Ended(GoalState::Succeeded, _) => self.arrive(state, now),
@@ -216,6 +232,16 @@ impl Navigator {
                 Drive::Failed(with_reason("somebody cancelled the drive", &reason(&reply)))
             }
             GoalProgress::Ended(_, reply) => {
+                let cause = Cause::of(&reply);
+                let setback = if cause == Cause::Fault {
+                    Setback::Faulted
+                } else {
+                    Setback::Aborted
+                };
+                if self.tries_again(state, setback, now) {
+                    return Drive::Busy;
+                }
+                state.cause = Some(cause);
                 Drive::Failed(with_reason("the robot gave up the drive", &reason(&reply)))
             }
             GoalProgress::Refused => Drive::Failed("the robot does not accept the goal".into()),
@@ -246,6 +272,7 @@ impl Navigator {
         let tolerance = self.tolerance;
         let is_short = |(at, left): &(Instant, f64)| now.duration_since(*at) <= FRESH && *left > tolerance;
         if let Some((_, left)) = state.left.filter(is_short) {
+            state.cause = Some(Cause::Unknown);
             return Drive::Failed(format!(
                 "the robot has stopped {left:.2} m from its goal, and may be {tolerance} m off: the goal may be blocked, or the tolerance (ros2.goal_tolerance) too small"
             ));
@@ -262,7 +289,7 @@ impl Navigator {
                     let (to, at) = (&goal.pose.pose.position, &feedback.pose.pose.position);
                     state.left = Some((now, (to.x - at.x).hypot(to.y - at.y)));
                 }
-                state.measure(feedback.pose.pose);
+                state.measure(feedback.pose.pose, now);
             }
         }
     }
@@ -273,21 +300,26 @@ impl Navigator {
 }
 
 impl State {
-    const fn measure(&mut self, pose: Pose) {
-        (self.pose, self.has_new_pose, self.reached) = (Some(pose), true, None);
+    const fn measure(&mut self, pose: Pose, now: Instant) {
+        (self.pose, self.measured) = (Some(pose), Some(now));
+        (self.has_new_pose, self.reached) = (true, None);
     }
 
     fn begin(&mut self, goal: Option<SendGoal>) {
         (self.goal, self.left, self.end) = (goal, None, None);
+        (self.cause, self.is_replacement) = (None, false);
         self.readiness.begin();
     }
-}
 
-/// Why a drive ended, from its result. Humble sends no code and no text, and Iron no text.
-fn reason(reply: &[u8]) -> String {
-    match cdr::decode_start::<(GoalState, u16, String)>(reply) {
-        Ok((_, code @ 1.., text)) if text.is_empty() => format!("error code {code}"),
-        Ok((_, _, text)) => text,
-        Err(_) => String::new(),
+    /// Sends the goal again if its success may be that of the goal that it has replaced. Returns whether it did.
+    fn repeats_replacement(&mut self, now: Instant) -> bool {
+        let is_in_doubt =
+            std::mem::take(&mut self.is_replacement) && self.left.is_none_or(|(_, left)| left > NEAR);
+        let Some(goal) = self.goal.as_ref().filter(|_| is_in_doubt) else {
+            return false;
+        };
+        self.action.start(goal, now);
+        self.left = None;
+        true
     }
 }

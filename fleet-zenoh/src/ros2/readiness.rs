@@ -41,6 +41,8 @@ enum Question {
 pub(super) enum Setback {
     Refused,
     Aborted,
+    /// It has aborted the goal for a fault that may pass.
+    Faulted,
 }
 
 /// What follows from a [`Setback`].
@@ -58,7 +60,7 @@ pub(super) struct Readiness {
     question: Question,
     /// When the present setback came, and whether the server was asked since.
     setback: Option<(Instant, bool)>,
-    /// Since when a server that should work refuses the present goal.
+    /// Since when a server that should work refuses the present goal, or has faults with it.
     refused: Option<Instant>,
     /// When a server that may not be active has last refused a goal.
     unexplained: Option<Instant>,
@@ -124,7 +126,7 @@ impl Readiness {
             _ if !is_asked => return Verdict::Wait,
             (Server::Absent(_) | Server::Inactive(_), _) => self.refused = None,
             (_, Setback::Aborted) => return Verdict::Fail,
-            (Server::Plain, _) if !action.is_proven() => self.unexplained = Some(now),
+            (Server::Plain, Setback::Refused) if !action.is_proven() => self.unexplained = Some(now),
             _ if now.duration_since(*self.refused.get_or_insert(now)) > action.patience() => {
                 // A server without a state may have stopped being active. That must not cost further attempts.
                 action.distrust();

@@ -1,6 +1,7 @@
 //! The body of a robot that has ROS 2.
 
 mod grants;
+mod localisations;
 mod sensors;
 mod speed;
 
@@ -9,13 +10,13 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 use std::{fmt, thread};
 
-use fleet_core::drive::Outcome;
+use fleet_core::drive::{BodyCommand, BodyState, Outcome};
 use fleet_core::health::{Level, Status};
 use fleet_core::movement::Footprint;
 use fleet_core::resource::Grant;
 use fleet_core::settings::Parameters;
 use fleet_core::{Ability, Place, Point, Pose, Progress, Robot, Stop, Task};
-use fleet_zenoh::ros2::{Drive, Navigator, Ros2Node, Work, Worker, message};
+use fleet_zenoh::ros2::{Cause, Drive, Navigator, Ros2Node, Work, Worker, message};
 use serde_json::json;
 use tracing::warn;
 
@@ -23,6 +24,7 @@ use super::{Body, Doing};
 use crate::setup::{BATTERY_READING, NAVIGATION, POSE, Ros2Table};
 use crate::{Wrong, names, ros2, say, tasks};
 use grants::Grants;
+use localisations::Localisations;
 use sensors::Sensors;
 use speed::Speed;
 
@@ -30,8 +32,6 @@ use speed::Speed;
 const STOPPING: Duration = Duration::from_secs(3);
 /// Time between two looks at the robot meanwhile.
 const LOOK: Duration = Duration::from_millis(20);
-/// The wait for a pose after a drive without any. Then the goal is sent again, since only a goal brings feedback.
-const POSE_WAIT: Duration = Duration::from_secs(2);
 /// A drive grows only along a line that passes within this many metres of where it began. Nav2 would cut a corner.
 const STRAIGHT: f64 = 0.1;
 
@@ -59,6 +59,7 @@ pub struct Ros2 {
     /// The number of the latest work.
     number: Option<u64>,
     sensors: Sensors,
+    localisations: Localisations,
     grants: Grants,
     speed: Speed,
     places: Box<dyn Fn(Place) -> Option<Target> + Send>,
@@ -66,10 +67,11 @@ pub struct Ros2 {
     replaces_goals: bool,
     /// The straight line that the robot follows under traffic control, if its drive can grow.
     line: Option<Line>,
-    /// The latest goal under traffic control.
-    followed: Option<Point>,
-    /// When such a drive has succeeded without a pose. Until one comes, the robot can be anywhere on its way.
-    unlocated: Option<Instant>,
+    trip: Option<Trip>,
+    goal_tolerance: f64,
+    /// Whether a drive on granted floor has succeeded, and no pose has come since it began.
+    is_unlocated: bool,
+    measured: Option<Instant>,
     pose: Pose,
     /// What the navigator has for a pose before the robot tells one.
     assumed: Option<message::Pose>,
@@ -79,6 +81,17 @@ pub struct Ros2 {
     battery_timeout: Option<Duration>,
     has_warned: bool,
     _node: Ros2Node,
+}
+
+/// The latest drive.
+#[derive(Clone, Copy, Debug)]
+struct Trip {
+    /// Its end, as the fleet has it and as Nav2 does.
+    to: Place,
+    target: Target,
+    is_granted: bool,
+    /// Whether a pose has come since it was ordered.
+    has_pose: bool,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -122,7 +135,7 @@ impl Ros2 {
         let settings = table.node(format!("fleet_{}_body", ros2::name_of(robot.id().node())))?;
         let namespace = table.namespace()?.unwrap_or_default();
         let (patience, work_timeout) = (table.patience()?, table.work_timeout()?);
-        let (battery_timeout, tolerance) = (table.battery_timeout()?, table.goal_tolerance()?);
+        let (battery_timeout, goal_tolerance) = (table.battery_timeout()?, table.goal_tolerance()?);
         let pose = table.resolve("pose_topic", table.pose_topic.as_deref().unwrap_or("amcl_pose"))?;
         let battery = table.resolve(
             "battery_topic",
@@ -136,6 +149,7 @@ impl Ros2 {
             "speed_topic",
             table.speed_topic.as_deref().unwrap_or("speed_limit"),
         )?;
+        let initial_pose = table.resolve("namespace", "initialpose")?;
         let every = table.every()?;
         let resolve =
             |key, name: &Option<String>| name.as_ref().map(|name| table.resolve(key, name)).transpose();
@@ -159,7 +173,7 @@ impl Ros2 {
         let wrong = |error| Wrong::new("ros2", error);
         let node = Ros2Node::open(&session, settings).map_err(wrong)?;
         let navigator = node.navigator(namespace, patience).map_err(wrong)?;
-        let navigator = navigator.with_life_cycle().with_tolerance(tolerance);
+        let navigator = navigator.with_life_cycle();
         if let Some(at) = robot.pose().place.point() {
             navigator.set_pose(message::Pose::on_floor(at.x(), at.y(), robot.pose().heading()));
         }
@@ -169,12 +183,14 @@ impl Ros2 {
         Ok(Some(Ros2 {
             assumed: navigator.pose(),
             has_pose: false,
+            measured: navigator.measured(),
             navigator,
             worker: action.or(service).transpose().map_err(wrong)?,
             work_timeout,
             has_action: false,
             number: None,
             sensors: Sensors::new(&node, &pose, &battery).map_err(wrong)?,
+            localisations: Localisations::new(&node, &initial_pose).map_err(wrong)?,
             grants: Grants::new(
                 node.publisher(&grants).map_err(wrong)?,
                 names::robot(robot.id()),
@@ -185,8 +201,9 @@ impl Ros2 {
             act: Act::Nothing,
             replaces_goals: table.replaces_goals,
             line: None,
-            followed: None,
-            unlocated: None,
+            trip: None,
+            goal_tolerance,
+            is_unlocated: false,
             pose: robot.pose(),
             charge: None,
             battery_timeout: robot.battery().map(|_| battery_timeout),
@@ -216,29 +233,75 @@ impl Ros2 {
         }
         if let Some(pose) = self.navigator.pose() {
             self.has_pose |= self.assumed.as_ref() != Some(&pose);
-            let place = Place::at(pose.position.x, pose.position.y);
-            self.pose = Pose::new(place, pose.orientation.heading());
+            let here = Point::new(pose.position.x, pose.position.y);
+            self.pose = Pose::new(here.into(), pose.orientation.heading());
+            self.localisations.note_pose(here, now);
+        }
+        if std::mem::replace(&mut self.measured, self.navigator.measured()) != self.measured {
+            self.is_unlocated = false;
+            if let Some(trip) = &mut self.trip {
+                trip.has_pose = true;
+            }
         }
         self.charge = self.sensors.new_charge(now).or(self.charge);
     }
 
-    /// Returns whether the robot has driven on granted floor, and no pose says where to. If it counted as standing, it
-    /// would give back the floor ahead of its last pose, on which it may be.
-    fn awaits_pose(&mut self, drive: &Drive, now: Instant) -> bool {
-        if self.navigator.has_new_pose() {
-            self.unlocated = None;
-        } else if let (Some(goal), Drive::Arrived) = (self.followed, drive) {
-            let since = *self.unlocated.get_or_insert(now);
-            if now >= since + POSE_WAIT {
-                self.unlocated = Some(now);
-                self.set_out(self.target(goal), now);
-            }
+    /// The `heading` of a stop overrides that of its place.
+    fn target(&self, to: Place, heading: Option<f64>) -> Result<Target, String> {
+        match ((self.places)(to), to) {
+            (Some(known), _) => Ok(Target {
+                heading: heading.or(known.heading),
+                ..known
+            }),
+            (None, Place::Point(point)) => Ok(Target { point, heading }),
+            (None, Place::Site(site)) => Err(format!("the robot has no map with the place {site}")),
         }
-        self.unlocated.is_some()
     }
 
-    fn target(&self, point: Point) -> Target {
-        (self.places)(point.into()).unwrap_or(Target { point, heading: None })
+    /// Starts a drive. One that `is_granted` is a line of traffic control.
+    fn start(&mut self, to: Place, heading: Option<f64>, is_granted: bool, now: Instant) {
+        self.navigator.stop(now);
+        self.stop_work(now);
+        self.grants.drive(now);
+        let target = self.target(to, heading);
+        self.trip = target.as_ref().ok().map(|&target| Trip {
+            to,
+            target,
+            is_granted,
+            has_pose: false,
+        });
+        let start = self
+            .pose
+            .place
+            .point()
+            .filter(|_| is_granted && self.replaces_goals);
+        self.line = start.zip(to.point()).map(|(start, end)| Line { start, end });
+        self.act = target.map_or_else(Act::Failed, Act::Leaving);
+    }
+
+    /// Returns whether the drive now goes straight on to `end`.
+    fn lengthen(&mut self, end: Point, heading: Option<f64>, now: Instant) -> bool {
+        let (line, to) = (self.line.filter(|line| line.leads_to(end)), end.into());
+        let (Some(line), Ok(target)) = (line, self.target(to, heading)) else {
+            return false;
+        };
+        let along = (end.y() - line.end.y()).atan2(end.x() - line.end.x());
+        match self.act {
+            Act::Leaving(_) => self.act = Act::Leaving(target),
+            Act::Driving => {
+                let Target { point, heading } = target;
+                self.navigator
+                    .replace_goal(point.x(), point.y(), heading.unwrap_or(along), now);
+            }
+            _ => return false,
+        }
+        self.line = Some(Line { end, ..line });
+        self.trip = self.trip.map(|trip| Trip { to, target, ..trip });
+        true
+    }
+
+    fn has_driven_to_face(&self, heading: Option<f64>) -> bool {
+        matches!(self.act, Act::Driving) && self.trip.is_some_and(|trip| trip.target.heading == heading)
     }
 
     fn warn_of_silence(&mut self, now: Instant) {
@@ -259,43 +322,44 @@ impl Ros2 {
 }
 
 impl Body for Ros2 {
+    fn read_state(&self) -> BodyState {
+        let mut state = super::state_of(self);
+        // AMCL is silent at rest. After a goal that has brought neither a pose nor a success, the old pose may still hold.
+        let knows_age = self.is_unlocated || self.trip.is_none_or(|trip| trip.has_pose);
+        state.pose_age = self.measured.filter(|_| knows_age).map(|at| at.elapsed());
+        let is_measured = |trip: &Trip| trip.has_pose && trip.to == Place::Point(trip.target.point);
+        state.goal_tolerance = self.trip.filter(is_measured).map(|_| self.goal_tolerance);
+        state.localisations = self.localisations.count();
+        state
+    }
+
+    fn obey(&mut self, command: BodyCommand<'_>, now: Instant) -> bool {
+        match command {
+            // Nav2 has turned as far as its own tolerance asks, and the pose may not show the drive yet.
+            BodyCommand::Turn(to) if self.has_driven_to_face(to.heading) => return false,
+            BodyCommand::Drive(to) | BodyCommand::Turn(to) => self.start(to.place, to.heading, false, now),
+            BodyCommand::Follow(to) => self.start(to.place, to.heading, true, now),
+            BodyCommand::Extend(to) => {
+                return to
+                    .place
+                    .point()
+                    .is_some_and(|end| self.lengthen(end, to.heading, now));
+            }
+            _ => return super::give(command, self, now),
+        }
+        true
+    }
+
     fn drive(&mut self, to: Place, now: Instant) {
-        self.navigator.stop(now);
-        self.stop_work(now);
-        self.grants.drive(now);
-        (self.line, self.followed) = (None, None);
-        self.act = match ((self.places)(to), to) {
-            (Some(target), _) => Act::Leaving(target),
-            (None, Place::Point(point)) => Act::Leaving(Target { point, heading: None }),
-            (None, Place::Site(site)) => Act::Failed(format!("the robot has no map with the place {site}")),
-        };
+        self.start(to, None, false, now);
     }
 
     fn follow(&mut self, to: Point, now: Instant) {
-        self.drive(to.into(), now);
-        let start = self.pose.place.point().filter(|_| self.replaces_goals);
-        self.line = start.map(|start| Line { start, end: to });
-        self.followed = Some(to);
+        self.start(to.into(), None, true, now);
     }
 
     fn extend(&mut self, to: Point, now: Instant) -> bool {
-        let Some(line) = self.line.filter(|line| line.leads_to(to)) else {
-            return false;
-        };
-        let target = self.target(to);
-        let along = (to.y() - line.end.y()).atan2(to.x() - line.end.x());
-        match self.act {
-            Act::Leaving(_) => self.act = Act::Leaving(target),
-            Act::Driving => {
-                let Target { point, heading } = target;
-                self.navigator
-                    .replace_goal(point.x(), point.y(), heading.unwrap_or(along), now);
-            }
-            _ => return false,
-        }
-        self.line = Some(Line { end: to, ..line });
-        self.followed = Some(to);
-        true
+        self.lengthen(to, None, now)
     }
 
     fn footprint(&self) -> Footprint {
@@ -303,8 +367,9 @@ impl Body for Ros2 {
     }
 
     fn classify(&self, reason: String) -> Progress {
-        match self.act {
-            Act::Driving if self.navigator.may_be_blocked() => Progress::Failed(reason),
+        match (&self.act, self.navigator.cause()) {
+            (Act::Driving, Some(Cause::Obstacle)) => Progress::Blocked(reason),
+            (Act::Driving, Some(Cause::Fault | Cause::Unknown)) => Progress::Failed(reason),
             _ => Progress::Impossible(reason),
         }
     }
@@ -368,7 +433,8 @@ impl Body for Ros2 {
         let work = self.worker.as_mut().map_or(Work::Idle, |worker| worker.look(now));
         self.read_sensors(now);
         self.warn_of_silence(now);
-        let awaits_pose = self.awaits_pose(&drive, now);
+        self.is_unlocated |=
+            drive == Drive::Arrived && self.trip.is_some_and(|trip| trip.is_granted && !trip.has_pose);
         let is_done = match (&self.act, drive, work) {
             (Act::Failed(why), ..) => return Doing::Failed(why.clone()),
             (Act::Working(_), _, Work::Done) => true,
@@ -386,7 +452,7 @@ impl Body for Ros2 {
                 false
             }
             (Act::Nothing, ..) if self.navigator.may_move() => false,
-            (Act::Driving | Act::Nothing, drive, _) => drive != Drive::Busy && !awaits_pose,
+            (Act::Driving | Act::Nothing, drive, _) => drive != Drive::Busy,
             (Act::Waiting(until), ..) => now >= *until,
             (Act::Charging(to), ..) => self.charge.is_none_or(|charge| charge >= *to),
         };
@@ -417,9 +483,9 @@ impl Body for Ros2 {
             None => Status::new(name, Level::Ok, ""),
         };
         let mut all = vec![
-            match self.unlocated {
-                Some(_) => Status::new(POSE, Level::Warn, self.sensors.why_no_new_pose()),
-                None => check(POSE, (!self.has_pose).then(|| self.sensors.why_no_pose())),
+            match self.is_unlocated {
+                true => Status::new(POSE, Level::Warn, self.sensors.why_no_new_pose()),
+                false => check(POSE, (!self.has_pose).then(|| self.sensors.why_no_pose())),
             },
             check(NAVIGATION, self.navigator.obstacle(now)),
         ];

@@ -66,7 +66,7 @@ fn a_server_that_refuses_a_second_goal_gets_it_after_the_first_is_cancelled() {
     super::submit(&site.fleet, "id,x,y\nt,11.5,0.5\n");
     let first = server.next(true);
     // Granted floor may have run out before the first goal. The way grows when the robot has passed a vertex.
-    server.feed_back(&first, 1.5, 0.5);
+    server.drive(&first, START, [1.5, 0.5]);
     server.next(false);
     server.agree_to_cancel(&first);
     server.end(&first, CANCELED, "");
@@ -84,7 +84,7 @@ fn a_halt_cancels_the_running_goal_while_the_next_has_no_answer() {
     site.wait_for_robot();
     super::submit(&site.fleet, "id,x,y\nt,11.5,0.5\n");
     let first = server.next(true);
-    server.feed_back(&first, 1.5, 0.5);
+    server.drive(&first, START, [1.5, 0.5]);
     let _unanswered = server.goals.recv_timeout(crate::processes::LONG).unwrap();
     // The command waits until the body stands.
     let _halting = crate::processes::Process(

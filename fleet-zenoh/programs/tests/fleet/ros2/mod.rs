@@ -3,6 +3,8 @@
 mod blocked;
 mod commitments;
 mod manual;
+mod nav2;
+mod poses;
 mod rclpy;
 mod readiness;
 mod robot;

@@ -103,8 +103,9 @@ fn a_robot_that_stops_short_of_its_goal_has_not_arrived() {
     let site = Site::new("ros2-short", "");
     let server = Server::new(&site.endpoint, NAVIGATE);
     submit(&site.fleet, "id,x,y\nt,5,0\n");
-    for x in [4.25, 4.75] {
+    for [from, x] in [[0.0, 4.25], [4.25, 4.75]] {
         let goal = server.next(true);
+        server.drive(&goal, [from, 0.0], [x, 0.0]);
         until("the fleet knows the place", || {
             server.feed_back(&goal, x, 0.0);
             (status_of_robot(&site.fleet)["x"] == x).then_some(())
@@ -112,10 +113,7 @@ fn a_robot_that_stops_short_of_its_goal_has_not_arrived() {
         server.feed_back(&goal, x, 0.0);
         server.end(&goal, SUCCEEDED, "");
         if x == 4.25 {
-            super::wait_for_reason(
-                &site.fleet,
-                "the robot has stopped 0.75 m from its goal, and may be 0.5 m off: the goal may be blocked, or the tolerance (ros2.goal_tolerance) too small",
-            );
+            super::wait_for_reason(&site.fleet, "the body has ended its drive 0.75 m from the goal");
         }
     }
     wait_for_phase(&site.fleet, "t", "done");

@@ -5,6 +5,8 @@ use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{Receiver, channel};
 use std::sync::{Arc, Mutex};
+use std::thread;
+use std::time::Duration;
 
 use zenoh::query::Query;
 use zenoh::{Session, Wait};
@@ -154,6 +156,25 @@ impl Server {
     #[track_caller]
     pub(super) fn end(&self, goal: &[u8], status: u8, why: &str) {
         reply(&self.result_request(goal), &outcome(status, why));
+    }
+
+    /// Aborts a goal with an error code of Nav2, and without a text, as Iron does.
+    #[track_caller]
+    pub(super) fn abort(&self, goal: &[u8], code: u16) {
+        reply(
+            &self.result_request(goal),
+            &[[ABORTED, 0], code.to_le_bytes()].concat(),
+        );
+    }
+
+    /// Drives a straight line at 1 m/s. A robot that jumped would be doubted.
+    pub(super) fn drive(&self, goal: &[u8], from: [f64; 2], to: [f64; 2]) {
+        let steps = ((to[0] - from[0]).hypot(to[1] - from[1]) / 0.05) as u32 + 1;
+        for left in (0..steps).rev() {
+            thread::sleep(Duration::from_millis(50));
+            let [x, y] = [0, 1].map(|k| to[k] + (from[k] - to[k]) * f64::from(left) / f64::from(steps));
+            self.feed_back(goal, x, y);
+        }
     }
 
     /// Waits for the request to cancel a goal, agrees, and returns the request.

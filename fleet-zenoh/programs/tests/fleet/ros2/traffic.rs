@@ -33,6 +33,7 @@ fn nav2_gets_only_goals_on_floor_that_the_robot_holds() {
             "({x}, {y}) {way}"
         );
         assert!(x == at[0] || y == at[1], "from {at:?} to ({x}, {y}) is no lane");
+        server.drive(&goal, at, [x, y]);
         at = [x, y];
         // Nav2 ends a drive beside its goal.
         until("the fleet knows the pose", || {
@@ -46,7 +47,7 @@ fn nav2_gets_only_goals_on_floor_that_the_robot_holds() {
 }
 
 /// A corridor with a vertex at each metre from 0.5, for this many `robots` of radius 0.3. That of ROS 2 is at 2.5.
-fn corridor(name: &str, robots: usize) -> (Site, Server) {
+pub(super) fn corridor(name: &str, robots: usize) -> (Site, Server) {
     let map = folder(&format!("{name}-map")).join("corridor.map");
     fs::write(&map, "type octile\nheight 1\nwidth 6\nmap\n......\n").unwrap();
     let settings = format!(
@@ -71,6 +72,7 @@ fn no_robot_drives_into_one_that_nav2_has_stopped_before_its_goal() {
     );
     submit(fleet, "id,x,y,service,robot\nahead,3.5,0.5,900,robot-7\n");
     let goal = server.next(true);
+    server.drive(&goal, [2.5, 0.5], [short, 0.5]);
     until("the fleet knows the pose", || {
         server.feed_back(&goal, short, 0.5);
         (status_of_robot(fleet)["x"] == short).then_some(())
@@ -120,7 +122,7 @@ fn a_short_drive_without_feedback_keeps_its_floor_and_delivers_when_a_pose_comes
     assert_eq!(target(&again), [3.5, 0.5, 0.0]);
     assert_eq!(status_of_robot(fleet)["x"], 2.5);
     assert_eq!(fleet.json(&["traffic"])["robots"][0]["way"][1]["x"], 3.5);
-    server.feed_back(&again, 3.45, 0.5);
+    server.drive(&again, [2.5, 0.5], [3.45, 0.5]);
     server.end(&again, SUCCEEDED, "");
     wait_for_phase(fleet, "t", "done");
 
