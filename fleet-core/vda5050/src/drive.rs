@@ -6,7 +6,7 @@ use fleet_core::Point;
 use fleet_core::planted::{self, Bug};
 
 use crate::actions;
-use crate::layout::Layout;
+use crate::layout::{Layout, is_same};
 use crate::link::Link;
 use crate::message::{Hop, Node};
 use crate::state::State;
@@ -37,12 +37,14 @@ pub(crate) struct Drive {
     pub(crate) has_begun: bool,
 }
 
-/// What the edges of a drive depend on, beside the layout.
+/// What the edges and nodes of a drive depend on, beside the layout.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Terms {
     /// In metres a second.
     pub(crate) speed_limit: Option<f64>,
     pub(crate) is_loaded: Option<bool>,
+    /// The place and the heading of the stop.
+    pub(crate) facing: Option<(Point, f64)>,
 }
 
 impl Drive {
@@ -128,6 +130,9 @@ impl Drive {
             };
             let limits = [hop.rules.max_speed, terms.speed_limit];
             hop.rules.max_speed = limits.into_iter().flatten().reduce(f64::min);
+            // The layout knows how this type of vehicle can stand on a node, so its heading comes first.
+            let facing = terms.facing.filter(|(stop, _)| is_same(*stop, hop.to.point));
+            hop.to.heading = hop.to.heading.or(facing.map(|(_, heading)| heading));
             hop.actions = actions::in_passing(on_edge, &mut link.ids);
             hop.to.actions = actions::in_passing(on_node, &mut link.ids);
             self.actions

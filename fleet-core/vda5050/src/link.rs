@@ -120,6 +120,7 @@ impl Link {
             // A retained state may be of any age.
             "state" if !is_retained => match State::read(payload).and_then(|state| self.complete(state)) {
                 Ok(mut state) => {
+                    state.loads.take_if(|_| !self.dialect.loads);
                     state.follow(self.before.as_deref());
                     if self.state().is_none() {
                         self.receiving_since = self.now;
@@ -167,6 +168,18 @@ impl Link {
         let (state, at) = self.state.as_ref().filter(|_| !self.is_offline)?;
         let least = if self.is_crowded() { UNASKED } else { 0.0 };
         (self.now.since(*at) <= span(self.dialect.silence.max(least))).then_some(state)
+    }
+
+    /// The latest state, however old it is.
+    pub(crate) fn last_state(&self) -> Option<&State> {
+        self.before.as_deref()
+    }
+
+    /// The age of the position of a vehicle at rest. Nobody knows that of one that drives: states queue up on their way,
+    /// many vehicles have no clock, and some tell only their last node.
+    pub(crate) fn position_age(&self) -> Option<Duration> {
+        let (state, at) = self.state.as_ref()?;
+        state.is_at_rest.then(|| self.now.since(*at))
     }
 
     /// A vehicle of 2.x lists each request until its next order, which may be a night away. So the requests must end.

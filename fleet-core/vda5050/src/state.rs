@@ -36,6 +36,9 @@ pub struct State {
     pub(crate) wants_base: bool,
     /// Whether the vehicle has set out from its last node. Only the states before this one can show that.
     pub(crate) has_left_node: bool,
+    /// Whether it has stood since the state before, and how often it has got its position anew.
+    pub(crate) is_at_rest: bool,
+    pub(crate) localisations: u64,
     lacks: Vec<&'static str>,
 }
 
@@ -121,6 +124,8 @@ impl State {
         Ok(State {
             lacks: Vec::from_iter(required.iter().filter(|(_, has)| !has).map(|(key, _)| *key)),
             has_left_node: root.get("distanceSinceLastNode").number() > Some(OFF_NODE),
+            is_at_rest: false,
+            localisations: 0,
             wants_base: root.get("newBaseRequest").flag() == Some(true),
             order: root.get("orderId").id(),
             update: root.get("orderUpdateId").count(),
@@ -201,7 +206,7 @@ impl State {
                 .any(|node| node.is_released && node.sequence > 0)
     }
 
-    /// Notes whether the vehicle has left its last node, now or in the states `before`. A person may have put it back there.
+    /// Notes what only the states `before` can show. A vehicle that has left its last node may have been put back there.
     pub(crate) fn follow(&mut self, before: Option<&State>) {
         let is_new = |action: &ActionState| {
             let is_same = |it: &ActionState| (&it.id, it.status) == (&action.id, action.status);
@@ -210,6 +215,12 @@ impl State {
         let is_put_back = self
             .all_actions()
             .any(|it| it.sets_position && it.status == Status::Finished && is_new(it));
+        if let Some(before) = before {
+            let knows = [before, self].map(|it| it.position.as_ref().map(|at| at.is_localized));
+            let has_found_itself = knows == [Some(false), Some(true)];
+            self.localisations = before.localisations + u64::from(is_put_back || has_found_itself);
+            self.is_at_rest = !before.has_base() && !self.has_base();
+        }
         let had_left = before.is_some_and(|it| it.has_left_node && it.last.0 == self.last.0) && !is_put_back;
         self.has_left_node |= had_left || self.is_driving && self.nodes.iter().any(|node| node.sequence > 0);
     }

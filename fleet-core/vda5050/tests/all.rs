@@ -7,6 +7,7 @@ mod left_out;
 #[cfg(debug_assertions)]
 #[path = "../../tests/shared/planted_search.rs"]
 mod planted_search;
+mod poses;
 mod reading;
 mod rig;
 mod schemas;

@@ -80,7 +80,19 @@ impl Site {
         Site::with(layout, &["c0r1"], strict(), 2.0)
     }
 
+    /// The first vehicle has these `quirks`, and the others are strict.
     pub(crate) fn with(layout: &Value, starts: &[&str], quirks: Quirks, speed: f64) -> Self {
+        Site::linked(layout, starts, quirks, speed, [0.0; 2])
+    }
+
+    /// With links to the broker that have this loss and delay.
+    pub(crate) fn linked(
+        layout: &Value,
+        starts: &[&str],
+        quirks: Quirks,
+        speed: f64,
+        [loss, delay]: [f64; 2],
+    ) -> Self {
         let text = format!(
             "traffic = {{ radius = 0.5, robots = {} }}\n[vda5050]",
             starts.len()
@@ -103,9 +115,10 @@ impl Site {
             let vehicle = SimulatedVehicle::new(address, dialect.clone(), "floor", at);
             let vehicle = vehicle
                 .with_speed(speed)
-                .with_quirks(quirks)
+                .with_quirks(if number == 0 { quirks } else { strict() })
                 .with_layout(map.clone());
-            vehicles.push(ConnectedVehicle::new(vehicle, 1).unwrap().with_map(map.clone()));
+            let vehicle = ConnectedVehicle::new(vehicle, 1).unwrap().with_map(map.clone());
+            vehicles.push(vehicle.with_faults(loss, delay).unwrap());
         }
         let setup = Setup::new(
             settings.config.clone(),

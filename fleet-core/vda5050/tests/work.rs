@@ -325,3 +325,22 @@ fn a_drive_that_is_halted_as_it_is_sent_needs_no_barrier() {
     assert!(rig.sent.iter().all(|message| !message.topic.ends_with("order")));
     assert!(rig.vehicle.position().x() < 1.5);
 }
+
+#[test]
+fn a_failed_pick_of_a_vehicle_that_tells_no_loads_may_have_moved_the_load() {
+    let hiding = |hides| {
+        let mut quirks = Quirks::default();
+        quirks.hides_loads = hides;
+        quirks
+    };
+    for [before, after] in [[true, true], [true, false], [false, true]] {
+        let mut rig = Rig::new(Dialect::default(), None);
+        rig.vehicle = rig.vehicle.with_quirks(hiding(before));
+        rig.vehicle.fail_next_action();
+        rig.work(5);
+        rig.run(1);
+        rig.vehicle = rig.vehicle.with_quirks(hiding(after));
+        assert!(matches!(rig.finish(), Progress::Failed(reason) if reason.contains("where its load is")));
+        assert_eq!((rig.control.outcome(5), rig.begun()), (Some(Outcome::Unknown), 1));
+    }
+}

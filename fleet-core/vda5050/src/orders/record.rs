@@ -136,11 +136,11 @@ impl Record {
             Status::Finished => Outcome::Done,
             Status::Failed => {
                 if before.is_some() && state.is_automatic() {
-                    self.failed = Some((action.id.clone(), loads.unwrap_or(0)));
+                    self.failed = loads.map(|loads| (action.id.clone(), loads));
                 }
                 // Only a process that has seen the loads before can know. A person may finish the work by hand.
                 let is_as_before =
-                    |(id, loads): &(String, usize)| *id == action.id && *loads == state.loads.unwrap_or(0);
+                    |(id, loads): &(String, usize)| *id == action.id && Some(*loads) == state.loads;
                 self.failed = self.failed.take().filter(is_as_before);
                 self.failed
                     .as_ref()

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use fleet_core::drive::Standstill;
 use fleet_core::{Phase, TaskId};
 
 use super::fleet::{Fleet, robot_of};
@@ -40,6 +41,10 @@ impl Judge<'_> {
         for unit in 0..fleet.units {
             if let Some(why) = fleet.unit(unit).vehicle.take_refusals().pop() {
                 return Err(("F3", format!("vehicle {unit} refuses an order: {why}")));
+            }
+            // Each vehicle of a storm tells the truth, however late.
+            if fleet.sim.standstill(robot_of(unit)) == Some(Standstill::DoubtedPose) {
+                return Err(("L3", format!("the true pose of vehicle {unit} is doubted")));
             }
             for deed in fleet.unit(unit).vehicle.take_deeds() {
                 self.follow(unit, &deed, fleet)?;

@@ -18,6 +18,8 @@ pub struct Quirks {
     pub hides_instant_actions: bool,
     /// Its states have no position, only its last node.
     pub hides_position: bool,
+    /// Its states have no `loads`.
+    pub hides_loads: bool,
     /// When a person takes over, it clears the states of its actions, and keeps the id of its order.
     pub forgets_actions: bool,
     /// It refuses a node that its [layout](super::SimulatedVehicle::with_layout) lacks.

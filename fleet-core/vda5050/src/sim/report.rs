@@ -60,7 +60,9 @@ impl SimulatedVehicle {
             _ => actions.extend(instant),
         }
         (state["nodeStates"], state["errors"]) = (nodes.collect(), errors.collect());
-        state["loads"] = Value::from_iter(self.is_loaded.then(|| json!({})));
+        if !self.quirks.hides_loads {
+            state["loads"] = Value::from_iter(self.is_loaded.then(|| json!({})));
+        }
         state["actionStates"] = actions.into();
         self.publish("state", state);
     }

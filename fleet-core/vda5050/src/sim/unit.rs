@@ -26,6 +26,7 @@ impl Unit {
             hides_instant_actions: random.random_bool(0.3),
             // The person of a storm puts no vehicle back on a node.
             hides_position: false,
+            hides_loads: false,
             forgets_actions: random.random_bool(0.3),
             refuses_unknown_nodes: random.random_bool(0.7) && keeps_to_layout,
             refuses_unknown_edges: random.random_bool(0.7) && keeps_to_layout,

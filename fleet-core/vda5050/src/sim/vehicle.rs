@@ -207,6 +207,11 @@ impl SimulatedVehicle {
         (self.is_localized, self.has_news) = (false, true);
     }
 
+    /// A person moves the vehicle to this point, and it reports that.
+    pub const fn set_position(&mut self, at: Point) {
+        (self.at, self.has_news) = (at, true);
+    }
+
     /// The next action of an order fails.
     pub const fn fail_next_action(&mut self) {
         self.fails_next = true;

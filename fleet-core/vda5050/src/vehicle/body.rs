@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use fleet_core::drive::{Notice, Outcome};
+use fleet_core::drive::{BodyCommand, BodyState, Mode, Notice, Outcome};
 use fleet_core::health::{Level, Status};
 use fleet_core::movement::Footprint;
 use fleet_core::settings::Parameters;
@@ -26,6 +26,27 @@ impl Vehicle {
 }
 
 impl Body for Vehicle {
+    fn read_state(&self) -> BodyState {
+        let mut read = BodyState::of(self);
+        read.pose_age = read.pose.and(self.link.position_age());
+        read.localisations = self.link.last_state().map_or(0, |state| state.localisations);
+        read.mode = match self.state() {
+            Some(state) if state.mode == "STARTUP" => Mode::Unavailable,
+            Some(state) if !state.is_automatic() => Mode::Manual,
+            _ => Mode::Automatic,
+        };
+        read
+    }
+
+    /// A vehicle takes a heading only with a node that it drives to, so it refuses a turn.
+    fn obey(&mut self, command: BodyCommand<'_>) -> bool {
+        let is_taken = command.give_to(self);
+        if let BodyCommand::Drive(to) | BodyCommand::Follow(to) | BodyCommand::Extend(to) = command {
+            self.facing = to.place.point().zip(to.heading);
+        }
+        is_taken
+    }
+
     fn drive(&mut self, to: Place) {
         let here = self.pose().place.point().filter(|here| here.x().is_finite());
         let numbered = || {

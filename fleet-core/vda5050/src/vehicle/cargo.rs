@@ -50,6 +50,6 @@ impl Cargo {
 impl Vehicle {
     /// The number of the vehicle's loads, if it reports that and is believed.
     pub(super) fn loads(&self) -> Option<usize> {
-        self.link.state()?.loads.filter(|_| self.link.dialect.loads)
+        self.link.state()?.loads
     }
 }

@@ -65,6 +65,7 @@ impl Vehicle {
     pub(super) fn give(&mut self, command: Command) {
         self.orders.close(self.link.now);
         (self.command, self.must_stop, self.has_news) = (command, true, true);
+        self.facing = None;
     }
 
     pub(super) fn advance(&mut self) -> Progress {
@@ -100,7 +101,7 @@ impl Vehicle {
         self.clear_doubt(&state);
         let progress = match self.must_stop {
             true => Progress::Busy,
-            false => self.obey(&state, may_move),
+            false => self.carry_out(&state, may_move),
         };
         if self.brake.take_refusals(REQUESTS) {
             self.set_aside("does not end its order, an action or its charge".to_owned());
@@ -131,7 +132,7 @@ impl Vehicle {
         self.orders.clear_doubt(start, &mut self.link);
     }
 
-    fn obey(&mut self, state: &State, may_move: bool) -> Progress {
+    fn carry_out(&mut self, state: &State, may_move: bool) -> Progress {
         let mut command = std::mem::replace(&mut self.command, Command::Stand);
         let result = match &mut command {
             Command::Stand => Ok(self.stand(state)),
@@ -199,7 +200,12 @@ impl Vehicle {
                 let reason = format!("the vehicle does not tell where its load is. {report}");
                 return Err(Problem::Failure(reason.trim_end_matches(['.', ' ']).to_owned()));
             }
-            (Some(Outcome::NotDone), true) if work.is_released && listed_work(state).is_some() => {
+            // Work that changes no load has simply failed, also if the vehicle tells no loads.
+            (Some(outcome), true)
+                if (outcome == Outcome::NotDone || state.loads.is_none())
+                    && work.is_released
+                    && listed_work(state).is_some() =>
+            {
                 return Err(Problem::Failure(format!(
                     "the vehicle's action has failed: {report}"
                 )));

@@ -26,6 +26,7 @@ impl Vehicle {
         }
         let terms = Terms {
             speed_limit: self.speed_limit,
+            facing: self.facing,
             is_loaded: self.cargo.is_loaded(self.loads()),
         };
         // Traffic control finds a way around a spot, and the gateway knows no other.

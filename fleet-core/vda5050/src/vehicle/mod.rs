@@ -39,6 +39,8 @@ pub struct Vehicle {
     orders: Orders,
     brake: Brake,
     command: Command,
+    /// The end of its drive, if that is a stop with a heading.
+    facing: Option<(Point, f64)>,
     /// Whether the vehicle must stand before it gets the command.
     must_stop: bool,
     /// Whether its work must end then. Otherwise it finishes that, since work that is broken off can leave a load half on.
@@ -80,6 +82,7 @@ impl Vehicle {
             orders: Orders::new(seed),
             brake: Brake::default(),
             command: Command::Stand,
+            facing: None,
             must_stop: true,
             ends_work: false,
             renewed: None,

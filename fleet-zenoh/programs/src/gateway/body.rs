@@ -5,11 +5,10 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::task::Waker;
 use std::time::{Duration, Instant};
 
-use fleet_core::drive::{Notice, Outcome};
+use fleet_core::drive::{BodyCommand, BodyState, Notice, Outcome};
 use fleet_core::health::{Level, Status};
-use fleet_core::movement::Footprint;
 use fleet_core::settings::Parameters;
-use fleet_core::{Body as _, Place, Point, Pose, Progress, Stop, Task};
+use fleet_core::{Body as _, Place, Pose, Progress, Stop, Task};
 use fleet_vda5050::State;
 use tracing::{info, warn};
 
@@ -146,16 +145,16 @@ impl VehicleBody {
 }
 
 impl body::Body for VehicleBody {
+    fn read_state(&self) -> BodyState {
+        self.line.vehicle.read_state()
+    }
+
+    fn obey(&mut self, command: BodyCommand<'_>, _: Instant) -> bool {
+        self.line.vehicle.obey(command)
+    }
+
     fn drive(&mut self, to: Place, _: Instant) {
         self.line.vehicle.drive(to);
-    }
-
-    fn follow(&mut self, to: Point, _: Instant) {
-        self.line.vehicle.follow(to);
-    }
-
-    fn extend(&mut self, to: Point, _: Instant) -> bool {
-        self.line.vehicle.extend(to)
     }
 
     fn execute(&mut self, task: &Task, stop: &Stop, _: Instant) {
@@ -273,22 +272,6 @@ impl body::Body for VehicleBody {
 
     fn battery(&self) -> Option<f64> {
         self.line.vehicle.battery()
-    }
-
-    fn load(&self) -> Option<f64> {
-        self.line.vehicle.load()
-    }
-
-    fn footprint(&self) -> Footprint {
-        self.line.vehicle.footprint()
-    }
-
-    fn stops_by_itself(&self) -> bool {
-        false
-    }
-
-    fn number_work(&mut self, number: u64) {
-        self.line.vehicle.number_work(number);
     }
 
     fn outcome(&mut self, number: u64) -> Option<Outcome> {
