@@ -11,6 +11,7 @@ import time
 
 FAULT = sys.argv[1]
 STOPS_ITSELF = FAULT != "cannot-stop-itself"
+BRAKING = {"overstates-braking": 20, "brakes-gently": 0.4}.get(FAULT)  # both go on for half a second after a halt
 
 
 class Body:
@@ -24,6 +25,8 @@ class Body:
         if self.goal is not None:
             step = self.speed * (now - self.moved)
             self.x = min(max(self.goal, self.x - step), self.x + step)
+        elif FAULT == "drifts":
+            self.x += 1.5 / 60 * (now - self.moved)
         self.moved = now
 
     def send(self, **line):
@@ -56,7 +59,7 @@ class Body:
             self.speed = line["speed_limit"] * (2 if FAULT == "speeds" else 1)
         elif do == "halt" and is_open:
             is_late = FAULT == "halts-late" and self.goal is not None
-            self.halts_at = min(self.halts_at, time.monotonic() + (3 if is_late else 0))
+            self.halts_at = min(self.halts_at, time.monotonic() + (3 if is_late else 0.5 if BRAKING else 0))
         elif do == "continue":
             if is_open and time.monotonic() < self.until:
                 self.until = self.end_of(line)
@@ -65,12 +68,12 @@ class Body:
             if time.monotonic() >= self.until:
                 self.answer("expired")
             elif do == "drive":
-                self.goal = line["x"]
+                self.goal = line["x"] - (0.7 if FAULT == "stops-short" else 0)
             elif do != "work":
                 self.answer("failed")
 
     def serve(self):
-        self.send(hello=1, stops_itself=STOPS_ITSELF)
+        self.send(hello=1, stops_itself=STOPS_ITSELF, braking=BRAKING)
         rest = b""
         while True:
             self.move()

@@ -45,10 +45,11 @@ fn failures(body: &Command) -> Vec<String> {
 
 #[test]
 fn check_body_passes_the_examples_and_finds_each_planted_fault() {
-    let planted: [(&str, &[&str]); 11] = [
+    let planted: [(&str, &[&str]); 12] = [
         ("none", &[]),
         ("cannot-stop-itself", &[]),
         ("speeds", &["drive"]),
+        ("stops-short", &["drive"]),
         ("halts-late", &["halt"]),
         ("rolls-on", &["halt"]),
         ("never-expires", &["expiry", "old line", "work"]),
@@ -73,6 +74,37 @@ fn check_body_passes_the_examples_and_finds_each_planted_fault() {
     thread::scope(|scope| {
         for (body, failed) in &bodies {
             scope.spawn(move || assert_eq!(failures(body), *failed, "{body:?}"));
+        }
+    });
+}
+
+#[test]
+fn check_body_finds_drift_and_an_overstated_braking_on_a_line_of_four_metres() {
+    let check = |fault: &str, words: &[&str]| {
+        let Some(body) = python("tests/bodies/planted.py") else {
+            return;
+        };
+        let mut check = program("robot");
+        check.args("check-body --speed 0.8 --distance 4 --stopping 1.5 --".split(' '));
+        check.arg(body.get_program()).args(body.get_args()).arg(fault);
+        let output = check.output().unwrap();
+        let said = out(&output) + &err(&output);
+        assert!(words.iter().all(|words| said.contains(words)), "{fault}: {said}");
+    };
+    let bodies: [(&str, &[&str]); 5] = [
+        ("brakes-gently", &["The body has passed"]),
+        (
+            "overstates-braking",
+            &["FAILED  halt", "`braking` of 20", "failed 1 of"],
+        ),
+        ("drifts", &["FAILED  hello: it drifted", "m a minute"]),
+        // The line is still long enough for the faults that need the most of it.
+        ("drives-on-when-closed", &["FAILED  closed socket", "failed 1 of"]),
+        ("never-expires", &["FAILED  expiry"]),
+    ];
+    thread::scope(|scope| {
+        for (fault, words) in bodies {
+            scope.spawn(move || check(fault, words));
         }
     });
 }

@@ -16,6 +16,7 @@ use nix::unistd::Pid;
 use serde::Serialize;
 use serde_json::Value;
 
+use super::SILENCE;
 use crate::out::{self, outln};
 use rig::Rig;
 use trials::{GROWING, TRIALS};
@@ -41,6 +42,9 @@ pub struct Args {
     /// By how much the pose of a standing body may vary
     #[arg(long, value_name = "METRES", default_value = "0.05", value_parser = positive)]
     noise: f64,
+    /// For how long the standing body is watched for drift
+    #[arg(long, value_name = "SECONDS", default_value = "5", value_parser = positive)]
+    rest: f64,
     /// The action with which work is tried; without one, the body only has to wait
     #[arg(long, value_name = "NAME")]
     action: Option<String>,
@@ -62,6 +66,11 @@ impl Args {
     /// The metres in which a body must stand. Its last pose is a moment old, and it may take all of `stopping`.
     fn way_to_stop(&self) -> f64 {
         self.speed * (self.stopping + 0.2) + self.noise
+    }
+
+    /// The metres that a drive needs ahead, so that a body that does not stop gets clearly farther than one that does.
+    fn way_to_try(&self) -> f64 {
+        1.5 * self.way_to_stop() + self.speed * SILENCE
     }
 }
 
@@ -139,8 +148,7 @@ pub fn run(args: &Args) -> ExitCode {
 
 /// Returns how many checks have failed.
 fn check(args: &Args, socket: &Path) -> Result<usize, String> {
-    // A drive can begin in the middle of the line. A body that does not stop must then get clearly farther than one that does.
-    let shortest = 3.0 * args.way_to_stop() + 0.6 * args.speed;
+    let shortest = args.way_to_try();
     if args.distance < shortest {
         return Err(format!(
             "--distance: is too short for this --speed and --stopping: give {} at least",

@@ -6,6 +6,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread;
 use std::time::{Duration, Instant};
 
+use fleet_core::movement::Footprint;
 use serde::Serialize;
 use serde_json::json;
 
@@ -30,6 +31,8 @@ pub(super) struct Rig<'a> {
     pub(super) seq: u64,
     pub(super) heard: Instant,
     pub(super) pose: Option<[f64; 3]>,
+    /// The seconds that the body has stated as the age of that pose.
+    pub(super) pose_age: f64,
     /// The ends of the line on which the body drives.
     pub(super) line: Option<[[f64; 2]; 2]>,
     /// The number of the latest command.
@@ -60,6 +63,7 @@ impl<'a> Rig<'a> {
             seq: 0,
             heard: Instant::now(),
             pose: None,
+            pose_age: 0.0,
             line: None,
             id: 0,
             is_open: false,
@@ -78,6 +82,11 @@ impl<'a> Rig<'a> {
 
     pub(super) fn extends(&self) -> bool {
         self.hello.is_some_and(|hello| hello.extends)
+    }
+
+    /// The deceleration that the body has stated.
+    pub(super) fn braking(&self) -> Option<f64> {
+        self.hello?.footprint(Footprint::new()).ok()?.braking()
     }
 
     /// Waits until a body is connected and has told its pose.
@@ -212,6 +221,7 @@ impl<'a> Rig<'a> {
                     self.longest_gap = self.longest_gap.max(at - self.heard);
                 }
                 (self.seq, self.heard, self.pose) = (state.seq, at, state.pose);
+                self.pose_age = state.pose_age().unwrap_or_default().as_secs_f64();
                 if let Some((line, [x, y, _])) = self.line.zip(self.pose) {
                     self.seen.note_pose(line, [x, y]);
                 }

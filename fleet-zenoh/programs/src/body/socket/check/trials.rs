@@ -14,6 +14,10 @@ const WATCHED: f64 = 1.0;
 const TURN: f64 = 0.15;
 /// This many seconds of a command outlast each trial.
 const LONG: f64 = 60.0;
+/// The seconds that traffic control allows between a pose and the begin of the braking.
+const REACTION: f64 = 0.1;
+/// The seconds that the last pose of a drive may come after its answer.
+const LATE: f64 = 0.5;
 
 type Found = Result<String, String>;
 
@@ -50,7 +54,7 @@ pub(super) const TRIALS: [Trial; 12] = [
     },
     Trial {
         name: "halt",
-        why: "The robot halts its body `stopping` seconds before its lease ends. After that, another robot may have its task or its door.",
+        why: "The robot halts its body `stopping` seconds before its lease ends. After that, another robot may have its task or its door. Traffic control counts on its `braking`.",
         needs_watchdog: false,
         run: halt,
     },
@@ -109,15 +113,42 @@ fn hello(rig: &mut Rig<'_>) -> Found {
     let [x, y, heading] = rig.pose.unwrap_or_default();
     let (sin, cos) = heading.sin_cos();
     rig.line = Some([[x, y], [x + cos * rig.args.distance, y + sin * rig.args.distance]]);
+    holds_its_place(rig, [x, y])?;
     stands(rig, "without a command")?;
     Ok(format!("the body stands at ({x:.2}, {y:.2})"))
+}
+
+/// A body that steps in place drifts too slowly to show in a second.
+fn holds_its_place(rig: &mut Rig<'_>, at: [f64; 2]) -> Result<(), String> {
+    let (began, noise) = (Instant::now(), rig.args.noise);
+    let mut farthest = 0.0_f64;
+    rig.wait(rig.args.rest, |rig| {
+        farthest = farthest.max(position(rig).map_or(0.0, |here| distance(here, at)));
+        false
+    })?;
+    rig.seen.noise = farthest;
+    let (metres, seconds) = (distance(position(rig)?, at), began.elapsed().as_secs_f64());
+    match (metres > noise, farthest > noise) {
+        (true, _) => Err(format!(
+            "it drifted {metres:.2} m in {seconds:.0} s without a command, or {:.1} m a minute: make it hold its place, or raise --noise if it only sways",
+            60.0 * metres / seconds
+        )),
+        (false, true) => Err(format!("it moved by more than {noise} m without a command")),
+        (false, false) => Ok(()),
+    }
+}
+
+/// Returns how far from its `goal` the body has ended its drive. Like `robot`, this waits for a pose that is late.
+fn miss(rig: &mut Rig<'_>, goal: [f64; 2]) -> Result<f64, String> {
+    rig.wait(LATE, |rig| !has_left(rig, goal, rig.args.noise))?;
+    Ok(distance(position(rig)?, goal))
 }
 
 fn drive(rig: &mut Rig<'_>) -> Found {
     let (goal, began) = (far_end(rig)?, Instant::now());
     rig.command(drive_to(goal));
     answers(rig, End::Done, rig.args.timeout, "the drive")?;
-    let (off, seconds) = (distance(position(rig)?, goal), began.elapsed().as_secs_f64());
+    let (seconds, off) = (began.elapsed().as_secs_f64(), miss(rig, goal)?);
     if off > TOLERANCE {
         return Err(format!(
             "it answered `done` {off:.2} m from the goal; send a state line before each answer"
@@ -152,7 +183,7 @@ fn growing_drive(rig: &mut Rig<'_>) -> Found {
     })?;
     extend(rig, goal);
     answers(rig, End::Done, rig.args.timeout, "the drive")?;
-    let (off, seconds) = (distance(position(rig)?, goal), began.elapsed().as_secs_f64());
+    let (seconds, off) = (began.elapsed().as_secs_f64(), miss(rig, goal)?);
     if off > TOLERANCE.min(distance(from, goal) / 8.0) {
         return Err(format!("it answered `done` {off:.2} m from the last point"));
     }
@@ -166,12 +197,29 @@ fn halt(rig: &mut Rig<'_>) -> Found {
     set_out(rig, rig.args.distance / 3.0)?;
     // The command stays valid, so that only the halt can end it.
     rig.send(&Control::Continue(rig.term(LONG)));
-    let from = position(rig)?;
+    let (from, age) = (position(rig)?, rig.pose_age + rig.heard.elapsed().as_secs_f64());
     rig.halt();
     let seconds = answers(rig, End::Stopped, rig.args.stopping, "the halt")?;
-    rig.seen.halt = Some((seconds, distance(from, position(rig)?), rig.args.speed));
+    let metres = distance(from, position(rig)?);
+    rig.seen.halt = Some((seconds, metres, rig.args.speed));
     stands(rig, "after `stopped`")?;
+    brakes_as_stated(rig, metres, age)?;
     Ok(format!("it stood after {seconds:.2} s"))
+}
+
+/// Compares the `metres` of a halt with the body's `braking`. They count from a pose of this `age`.
+fn brakes_as_stated(rig: &Rig<'_>, metres: f64, age: f64) -> Result<(), String> {
+    let (Some(stated), speed) = (rig.braking(), rig.args.speed) else {
+        return Ok(());
+    };
+    let allowed = speed * (age + REACTION) + speed * speed / (2.0 * stated) + rig.args.noise;
+    if metres <= allowed {
+        return Ok(());
+    }
+    Err(format!(
+        "it needed {metres:.2} m to stand from {speed} m/s, and its `braking` of {stated} allows {allowed:.2} m: state {:.2} or less",
+        speed * speed / (2.0 * (metres - speed * age))
+    ))
 }
 
 fn expiry(rig: &mut Rig<'_>) -> Found {
@@ -339,6 +387,21 @@ fn has_left(rig: &Rig<'_>, from: [f64; 2], metres: f64) -> bool {
 
 /// Starts a drive, and returns its goal when the body has driven this many `metres`.
 fn set_out(rig: &mut Rig<'_>, metres: f64) -> Result<[f64; 2], String> {
+    // From the middle of a short line, the drive would end before the trial does.
+    let end = far_end(rig)?;
+    if !has_left(
+        rig,
+        end,
+        rig.args.way_to_try().max(metres + rig.args.way_to_stop()),
+    ) {
+        rig.command(drive_to(end));
+        answers(
+            rig,
+            End::Done,
+            rig.args.timeout,
+            "the drive to the end of the line",
+        )?;
+    }
     let (from, goal) = (position(rig)?, far_end(rig)?);
     rig.command(drive_to(goal));
     match rig.wait(rig.args.timeout, |rig| {
