@@ -6,7 +6,7 @@ use std::time::Duration;
 use fleet_zenoh::ros2::message::{Message, Pose, PoseStamped};
 use zenoh::Wait;
 
-use super::server::{CANCELED, SUCCEEDED, target};
+use super::server::{CANCELED, SUCCEEDED, request, target};
 use super::traffic::corridor;
 use super::{AMCL, Site, status_of_robot, submit, wait_for_phase};
 use crate::processes::until;
@@ -28,12 +28,19 @@ fn publish(site: &Site, key: &str, x: f64) {
 #[test]
 fn a_jump_is_believed_only_after_an_initial_pose_at_that_place() {
     let (site, server) = corridor("ros2-initial-pose", 1);
-    submit(&site.fleet, "id,x,y\nhere,2.5,0.5\n");
-    wait_for_phase(&site.fleet, "here", "done");
+    until("it has its place", || {
+        site.fleet.json(&["traffic"])["robots"][0]["way"][0]["x"].as_f64()
+    });
     publish(&site, INITIAL, 0.5);
     publish(&site, AMCL, 5.4);
     submit(&site.fleet, "id,x,y\nt,4.5,0.5\n");
-    assert!(server.goals.recv_timeout(Duration::from_secs(3)).is_err());
+    let goal = server.goals.recv_timeout(Duration::from_secs(3)).ok();
+    assert_eq!(
+        goal.map(|goal| target(&request(&goal))),
+        None,
+        "{}",
+        status_of_robot(&site.fleet)
+    );
     assert_ne!(status_of_robot(&site.fleet)["x"], 5.4);
 
     publish(&site, INITIAL, 5.3);

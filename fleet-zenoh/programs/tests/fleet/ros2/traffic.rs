@@ -81,11 +81,11 @@ fn no_robot_drives_into_one_that_nav2_has_stopped_before_its_goal() {
     submit(fleet, "id,x,y,robot\nbehind,2.5,0.5,second\n");
 
     // Nav2 gets no further than `limit`.
-    let serve = |limit: f64| {
+    let serve = |from: f64, limit: f64| {
         server.cancels_waiting(None);
         let goal = server.accept_waiting()?;
         let x = target(&goal)[0].min(limit);
-        server.feed_back(&goal, x, 0.5);
+        server.drive(&goal, [from, 0.5], [x, 0.5]);
         server.end(&goal, SUCCEEDED, "");
         Some(x)
     };
@@ -98,14 +98,14 @@ fn no_robot_drives_into_one_that_nav2_has_stopped_before_its_goal() {
             first - second >= 0.6,
             "the robots overlap at {first} and {second}"
         );
-        (first, goals) = (serve(short)?, goals + 1);
+        (first, goals) = (serve(first, short)?, goals + 1);
         (goals == 5).then_some(())
     });
     assert!(begun.elapsed() > Duration::from_secs(3), "no pauses");
     assert!(logged(fleet, "begin", "task").is_empty());
 
     until("both have arrived", || {
-        serve(f64::INFINITY);
+        first = serve(first, f64::INFINITY).unwrap_or(first);
         (fleet.task("behind").0 == "done" && logged(fleet, "begin", "task") == ["ahead"]).then_some(())
     });
     assert!(logged(fleet, "failed", "why").is_empty());
