@@ -11,6 +11,8 @@ use super::traffic::corridor;
 use super::{AMCL, Site, status_of_robot, submit, wait_for_phase};
 use crate::processes::until;
 
+/// At the usual speed of the tests, no pose in the corridor would be out of reach.
+const SPEED: &str = "robot.speed = 1.0";
 const INITIAL: &str = "0/robot_7/initialpose/geometry_msgs::msg::dds_::PoseWithCovarianceStamped_/RIHS01_0";
 
 /// Publishes a pose in the corridor.
@@ -27,7 +29,7 @@ fn publish(site: &Site, key: &str, x: f64) {
 
 #[test]
 fn a_jump_is_believed_only_after_an_initial_pose_at_that_place() {
-    let (site, server) = corridor("ros2-initial-pose", 1);
+    let (site, server) = corridor("ros2-initial-pose", 1, SPEED);
     until("it has its place", || {
         site.fleet.json(&["traffic"])["robots"][0]["way"][0]["x"].as_f64()
     });
@@ -53,7 +55,7 @@ fn a_jump_is_believed_only_after_an_initial_pose_at_that_place() {
 
 #[test]
 fn poses_that_come_only_in_steps_and_never_at_rest_need_nobody() {
-    let (site, server) = corridor("ros2-steps", 1);
+    let (site, server) = corridor("ros2-steps", 1, SPEED);
     let fleet = &site.fleet;
     submit(fleet, "id,x,y\nt,5.5,0.5\n");
     // It is halted before it has moved, so no new pose comes.

@@ -103,9 +103,8 @@ fn a_robot_that_stops_short_of_its_goal_has_not_arrived() {
     let site = Site::new("ros2-short", "");
     let server = Server::new(&site.endpoint, NAVIGATE);
     submit(&site.fleet, "id,x,y\nt,5,0\n");
-    for [from, x] in [[0.0, 4.25], [4.25, 4.75]] {
+    for x in [4.25, 4.75] {
         let goal = server.next(true);
-        server.drive(&goal, [from, 0.0], [x, 0.0]);
         until("the fleet knows the place", || {
             server.feed_back(&goal, x, 0.0);
             (status_of_robot(&site.fleet)["x"] == x).then_some(())

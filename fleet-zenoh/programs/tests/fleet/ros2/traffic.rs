@@ -33,7 +33,6 @@ fn nav2_gets_only_goals_on_floor_that_the_robot_holds() {
             "({x}, {y}) {way}"
         );
         assert!(x == at[0] || y == at[1], "from {at:?} to ({x}, {y}) is no lane");
-        server.drive(&goal, at, [x, y]);
         at = [x, y];
         // Nav2 ends a drive beside its goal.
         until("the fleet knows the pose", || {
@@ -47,11 +46,11 @@ fn nav2_gets_only_goals_on_floor_that_the_robot_holds() {
 }
 
 /// A corridor with a vertex at each metre from 0.5, for this many `robots` of radius 0.3. That of ROS 2 is at 2.5.
-pub(super) fn corridor(name: &str, robots: usize) -> (Site, Server) {
+pub(super) fn corridor(name: &str, robots: usize, more: &str) -> (Site, Server) {
     let map = folder(&format!("{name}-map")).join("corridor.map");
     fs::write(&map, "type octile\nheight 1\nwidth 6\nmap\n......\n").unwrap();
     let settings = format!(
-        "map = {map:?}\nrobot.leeway = 0\n[traffic]\nradius = 0.3\ntolerance = 0.15\nrobots = {robots}\n"
+        "map = {map:?}\nrobot.leeway = 0\n{more}\n[traffic]\nradius = 0.3\ntolerance = 0.15\nrobots = {robots}\n"
     );
     let site = Site::start(name, &settings, |ros| amcl(ros, 2.5, 0.5));
     let server = Server::new(&site.endpoint, NAVIGATE);
@@ -61,7 +60,7 @@ pub(super) fn corridor(name: &str, robots: usize) -> (Site, Server) {
 
 #[test]
 fn no_robot_drives_into_one_that_nav2_has_stopped_before_its_goal() {
-    let (site, server) = corridor("ros2-overlap", 2);
+    let (site, server) = corridor("ros2-overlap", 2, "");
     let (fleet, short) = (&site.fleet, 3.05);
     let mut second = fleet.command("robot");
     let _second = Process(
@@ -72,7 +71,6 @@ fn no_robot_drives_into_one_that_nav2_has_stopped_before_its_goal() {
     );
     submit(fleet, "id,x,y,service,robot\nahead,3.5,0.5,900,robot-7\n");
     let goal = server.next(true);
-    server.drive(&goal, [2.5, 0.5], [short, 0.5]);
     until("the fleet knows the pose", || {
         server.feed_back(&goal, short, 0.5);
         (status_of_robot(fleet)["x"] == short).then_some(())
@@ -81,11 +79,11 @@ fn no_robot_drives_into_one_that_nav2_has_stopped_before_its_goal() {
     submit(fleet, "id,x,y,robot\nbehind,2.5,0.5,second\n");
 
     // Nav2 gets no further than `limit`.
-    let serve = |from: f64, limit: f64| {
+    let serve = |limit: f64| {
         server.cancels_waiting(None);
         let goal = server.accept_waiting()?;
         let x = target(&goal)[0].min(limit);
-        server.drive(&goal, [from, 0.5], [x, 0.5]);
+        server.feed_back(&goal, x, 0.5);
         server.end(&goal, SUCCEEDED, "");
         Some(x)
     };
@@ -98,14 +96,14 @@ fn no_robot_drives_into_one_that_nav2_has_stopped_before_its_goal() {
             first - second >= 0.6,
             "the robots overlap at {first} and {second}"
         );
-        (first, goals) = (serve(first, short)?, goals + 1);
+        (first, goals) = (serve(short)?, goals + 1);
         (goals == 5).then_some(())
     });
     assert!(begun.elapsed() > Duration::from_secs(3), "no pauses");
     assert!(logged(fleet, "begin", "task").is_empty());
 
     until("both have arrived", || {
-        first = serve(first, f64::INFINITY).unwrap_or(first);
+        serve(f64::INFINITY);
         (fleet.task("behind").0 == "done" && logged(fleet, "begin", "task") == ["ahead"]).then_some(())
     });
     assert!(logged(fleet, "failed", "why").is_empty());
@@ -113,7 +111,7 @@ fn no_robot_drives_into_one_that_nav2_has_stopped_before_its_goal() {
 
 #[test]
 fn a_short_drive_without_feedback_keeps_its_floor_and_delivers_when_a_pose_comes() {
-    let (site, server) = corridor("ros2-no-feedback", 1);
+    let (site, server) = corridor("ros2-no-feedback", 1, "");
     let fleet = &site.fleet;
     submit(fleet, "id,x,y\nt,3.5,0.5\n");
     server.end(&server.next(true), SUCCEEDED, "");
@@ -122,7 +120,7 @@ fn a_short_drive_without_feedback_keeps_its_floor_and_delivers_when_a_pose_comes
     assert_eq!(target(&again), [3.5, 0.5, 0.0]);
     assert_eq!(status_of_robot(fleet)["x"], 2.5);
     assert_eq!(fleet.json(&["traffic"])["robots"][0]["way"][1]["x"], 3.5);
-    server.drive(&again, [2.5, 0.5], [3.45, 0.5]);
+    server.feed_back(&again, 3.45, 0.5);
     server.end(&again, SUCCEEDED, "");
     wait_for_phase(fleet, "t", "done");
 
