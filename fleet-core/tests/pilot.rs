@@ -9,6 +9,7 @@ mod rig;
 mod safety;
 mod stops;
 mod traffic;
+mod velocity;
 
 use std::time::Duration;
 
