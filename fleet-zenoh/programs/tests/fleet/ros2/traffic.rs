@@ -46,11 +46,11 @@ fn nav2_gets_only_goals_on_floor_that_the_robot_holds() {
 }
 
 /// A corridor with a vertex at each metre from 0.5, for this many `robots` of radius 0.3. That of ROS 2 is at 2.5.
-fn corridor(name: &str, robots: usize) -> (Site, Server) {
+pub(super) fn corridor(name: &str, robots: usize, more: &str) -> (Site, Server) {
     let map = folder(&format!("{name}-map")).join("corridor.map");
     fs::write(&map, "type octile\nheight 1\nwidth 6\nmap\n......\n").unwrap();
     let settings = format!(
-        "map = {map:?}\nrobot.leeway = 0\n[traffic]\nradius = 0.3\ntolerance = 0.15\nrobots = {robots}\n"
+        "map = {map:?}\nrobot.leeway = 0\n{more}\n[traffic]\nradius = 0.3\ntolerance = 0.15\nrobots = {robots}\n"
     );
     let site = Site::start(name, &settings, |ros| amcl(ros, 2.5, 0.5));
     let server = Server::new(&site.endpoint, NAVIGATE);
@@ -60,7 +60,7 @@ fn corridor(name: &str, robots: usize) -> (Site, Server) {
 
 #[test]
 fn no_robot_drives_into_one_that_nav2_has_stopped_before_its_goal() {
-    let (site, server) = corridor("ros2-overlap", 2);
+    let (site, server) = corridor("ros2-overlap", 2, "");
     let (fleet, short) = (&site.fleet, 3.05);
     let mut second = fleet.command("robot");
     let _second = Process(
@@ -111,7 +111,7 @@ fn no_robot_drives_into_one_that_nav2_has_stopped_before_its_goal() {
 
 #[test]
 fn a_short_drive_without_feedback_keeps_its_floor_and_delivers_when_a_pose_comes() {
-    let (site, server) = corridor("ros2-no-feedback", 1);
+    let (site, server) = corridor("ros2-no-feedback", 1, "");
     let fleet = &site.fleet;
     submit(fleet, "id,x,y\nt,3.5,0.5\n");
     server.end(&server.next(true), SUCCEEDED, "");
