@@ -210,6 +210,10 @@ class Fleet:
         """Sends robots to charge. Each finishes the task that it has begun, charges, and then works again."""
         return self.ask("charge", {"robots": list(robots)})
 
+    def confirm_pose(self, **whom: Any) -> Json:
+        """Says that the doubted poses of `robots`, or of `all=True`, are right. Look at each robot first."""
+        return self.ask("confirm-pose", whom)
+
     def pause(self, **whom: Any) -> Json:
         """Lets `tasks` rest, and robots stand still: `robots`, those with `abilities`, those in `region`, or `all=True`."""
         return self.order("pause", whom)

@@ -16,6 +16,7 @@ from typing import Any, Callable
 from . import state
 from .commands import KINDS, Command, Drive, Json, Settings, Validity, Welcome, Work, now
 from .handlers import Handlers, Run, Worker, describe, log, start
+from .motors import Motors
 from .way import Way
 
 VERSION = 1
@@ -88,6 +89,7 @@ class Connection:
         self.way: Way | None = None  # of the latest command, if that is a drive that may grow
         self.answered: threading.Event | None = None  # of the latest command
         self.reporter: threading.Thread | None = None
+        self.motors = Motors(self.handlers) if "velocity" in link.hello else None
 
     def serve(self) -> None:
         """Returns when the socket has closed and the body stands still."""
@@ -102,6 +104,10 @@ class Connection:
         finally:
             self.disconnect()
             self.stop_command(None)
+            if self.motors:
+                self.motors.thread.join()
+                # The next `hello` says that the body stands.
+                self.link.closing.wait(max(self.motors.moved + self.stopping - now(), 0.0))
             if self.reporter:
                 self.reporter.join()
 
@@ -123,10 +129,9 @@ class Connection:
         do, current = line.get("do"), self.current
         if do in ("continue", "halt"):
             if current and current[0] == line.get("id"):
-                if do == "halt":
-                    current[1].stop("stopped")
-                else:
-                    current[1].extend(self.deadline(line))
+                self.control(line, current[1])
+        elif do == "velocity" and self.motors:
+            self.motors.take(line, self.deadline(line))
         elif do == "extend" and self.link.hello.get("extends"):
             self.extend(line)
         elif do == "configure":
@@ -148,6 +153,12 @@ class Connection:
             self.reporter = start("state", self.report, welcome)
         elif "error" in line:
             self.link.warn(f"`robot` refuses: {': '.join(str(line[key]) for key in ('field', 'error') if line.get(key))}")
+
+    def control(self, line: Json, validity: Validity) -> None:
+        if line["do"] == "halt":
+            validity.stop("stopped")
+        else:
+            validity.extend(self.deadline(line))
 
     def extend(self, line: Json) -> None:
         current = self.current
@@ -236,6 +247,8 @@ class Connection:
 
     def stop_command(self, within: float | None) -> None:
         """Lets the command expire now, and waits until it has ended."""
+        if self.motors:
+            self.motors.close()
         if current := self.current:
             current[1].stop("expired")
         if answered := self.answered:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
+import inspect
 import os
 import re
 import signal
@@ -21,6 +22,7 @@ from .state import size
 T = TypeVar("T")
 Reading = Callable[[], Union[T, Awaitable[Union[T, None]], None]]
 OnDrive = TypeVar("OnDrive", bound=Callable[[Drive], object])
+OnVelocity = TypeVar("OnVelocity", bound=Callable[[float, float, float, float], object])
 OnWork = TypeVar("OnWork", bound=Callable[[Work], object])
 OnEnter = TypeVar("OnEnter", bound=Callable[[Enter], object])
 OnCharge = TypeVar("OnCharge", bound=Callable[[Charge], object])
@@ -83,8 +85,29 @@ class Robot:
         self._stops = 0
 
     def drive(self, handler: OnDrive) -> OnDrive:
-        """Decorates the handler that drives to a place. Each robot needs one."""
+        """Decorates the handler that drives to a place. Each robot needs this, or `velocity`."""
         return self._add("drive", handler)
+
+    def velocity(
+        self, *, ahead: float, turn: float, sideways: float = 0.0, lag: float = 0.3, sway: float = 0.05, holds: bool = True
+    ) -> Callable[[OnVelocity], OnVelocity]:
+        """Decorates `walk(ahead, left, turn, seconds)`, in place of `drive`. The program `robot` then steers the body.
+
+        That plain function gives the motors one velocity for at most `seconds`, and returns at once. State the top speeds
+        `ahead` and `sideways` in m/s, and that of a `turn` in rad/s. In `lag` seconds the body makes two thirds of a change of
+        its velocity. While it stands, its poses differ by `sway` metres. With `holds=False` it gets no velocities between drives.
+        """
+        speeds = {"ahead": ahead, "sideways": sideways, "turn": turn, "lag": lag, "sway": sway}
+        stated = {key: size(key, value) for key, value in speeds.items()}
+
+        def decorate(function: OnVelocity) -> OnVelocity:
+            if inspect.iscoroutinefunction(function):
+                raise TypeError("@robot.velocity: give a plain function, because a busy event loop would delay a stop")
+            self._add("velocity", function)
+            self._hello["velocity"] = {**stated, "holds": bool(holds)}
+            return function
+
+        return decorate
 
     @overload
     def work(self, action: str | None = None) -> Callable[[OnWork], OnWork]: ...
@@ -208,8 +231,10 @@ class Robot:
         manual: Reading[bool] | None = None,
     ) -> None:
         """Like `run`, on the event loop that runs already. To cancel it halts the body and ends `robot` at once."""
-        if "drive" not in self._functions:
-            raise ValueError("the robot cannot drive: decorate a function with @robot.drive")
+        if "drive" in self._functions and "velocity" in self._functions:
+            raise ValueError("the robot has both @robot.drive and @robot.velocity: keep one")
+        if "drive" not in self._functions and "velocity" not in self._functions:
+            raise ValueError("the robot cannot drive: decorate a function with @robot.drive or @robot.velocity")
         functions: dict[str, Callable[..., Any]] = {**DEFAULTS, **self._functions}
         readings = {
             "pose": pose,

@@ -11,7 +11,17 @@ from .handlers import Handlers
 
 TEXT = 1_000  # characters of a text at most
 HEALTH = 32 << 10  # bytes of all health checks at most: half of a line
-SIZES = {"radius": (0.01, 50), "pose_error": (0, 5), "leeway": (0, 5), "braking": (0.05, 50)}  # what `robot` accepts
+SIZES = {  # what `robot` accepts
+    "radius": (0.01, 50),
+    "pose_error": (0, 5),
+    "leeway": (0, 5),
+    "braking": (0.05, 50),
+    "ahead": (0.05, 10),
+    "sideways": (0, 10),
+    "turn": (0.1, 10),
+    "lag": (0, 2),
+    "sway": (0.005, 0.2),
+}
 
 
 def text(value: object) -> str:

@@ -68,10 +68,11 @@ class Case(unittest.TestCase):
         self.listener.listen()
         self.listener.settimeout(WITHIN)
 
-    def launch(self, **readings):
+    def launch(self, drives=True, **readings):
         """Runs the robot in a thread."""
         with contextlib.suppress(ValueError):
-            self.robot.drive(lambda to: None)
+            if drives:
+                self.robot.drive(lambda to: None)
         variable = mock.patch.dict(os.environ, FLEET_BODY_SOCKET=self.path)
         variable.start()
         self.addCleanup(variable.stop)

@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use std::process;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
-use std::sync::{Arc, OnceLock};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::task::Waker;
 use std::thread::{self, JoinHandle};
 use std::time::{Duration, Instant};
@@ -17,6 +17,7 @@ use std::time::{Duration, Instant};
 use serde::Serialize;
 
 use super::protocol::{Answer, BadLine, FromBody, Hello, LONGEST, State};
+use super::steering::Steering;
 
 /// The most lines that wait for the robot's loop. A body that writes more must wait.
 const WAITING: usize = 256;
@@ -49,16 +50,29 @@ pub(super) struct Arrival {
 
 /// The way to a body. Dropping it closes the connection.
 #[derive(Debug)]
-pub(super) struct Connection(UnixStream);
+pub(super) struct Connection(UnixStream, Option<Arc<Mutex<Steering>>>);
 
 impl Connection {
-    /// Closes the connection if the line does not get through whole. Its reader then tells of that.
     pub(super) fn send(&mut self, line: &impl Serialize) {
-        let mut bytes = serde_json::to_vec(line).expect("the keys of its maps are strings");
-        bytes.push(b'\n');
-        if self.0.write_all(&bytes).is_err() {
-            let _ = self.0.shutdown(Shutdown::Both);
+        let mut steering = self.1.as_deref().map(locked);
+        let takes = |steering: &mut Steering| steering.take(&serde_json::json!(line), Instant::now());
+        if !steering.as_deref_mut().is_some_and(takes) {
+            write(&self.0, line);
         }
+    }
+}
+
+/// Two threads write to a body that takes velocities. This lock also keeps their lines apart.
+fn locked(steering: &Mutex<Steering>) -> MutexGuard<'_, Steering> {
+    steering.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+/// Closes the connection if the line does not get through whole. Its reader then tells of that.
+fn write(mut stream: &UnixStream, line: &impl Serialize) {
+    let mut bytes = serde_json::to_vec(line).expect("the keys of its maps are strings");
+    bytes.push(b'\n');
+    if stream.write_all(&bytes).is_err() {
+        let _ = stream.shutdown(Shutdown::Both);
     }
 }
 
@@ -205,11 +219,16 @@ fn accept(socket: &UnixListener, sender: &SyncSender<Arrival>, shared: &Arc<Shar
 fn read(stream: &UnixStream, pass_on: impl Fn(Inbound) -> Option<()>) -> Option<()> {
     stream.set_write_timeout(Some(WRITING)).ok()?;
     stream.set_read_timeout(Some(GREETING)).ok()?;
-    let (mut connection, mut lines) = (Connection(stream.try_clone().ok()?), BufReader::new(stream));
+    let (mut connection, mut lines) = (Connection(stream.try_clone().ok()?, None), BufReader::new(stream));
     let first = next_line(&mut lines)?.and_then(|line| match line {
         FromBody::Hello(hello) => Ok(hello),
         _ => Err(BadLine::new("hello", "must be the first line of a connection")),
     });
+    let steering = first.as_ref().ok().and_then(|hello| {
+        let (limits, holds) = (hello.limits().ok()??, hello.velocity?.holds != Some(false));
+        Some(Arc::new(Mutex::new(Steering::new(limits, holds, Instant::now()))))
+    });
+    connection.1.clone_from(&steering);
     match first {
         Ok(hello) => pass_on(Inbound::Hello(connection, hello))?,
         Err(bad) => {
@@ -220,6 +239,7 @@ fn read(stream: &UnixStream, pass_on: impl Fn(Inbound) -> Option<()>) -> Option<
     stream.set_read_timeout(None).ok()?;
     let mut seq = None;
     loop {
+        let mut drive_end = None;
         pass_on(match next_line(&mut lines)? {
             Ok(FromBody::Hello(_)) => Inbound::Bad(BadLine::new("hello", "comes only once in a connection")),
             // Two lines with one number would make the time of a command ambiguous.
@@ -228,11 +248,20 @@ fn read(stream: &UnixStream, pass_on: impl Fn(Inbound) -> Option<()>) -> Option<
             }
             Ok(FromBody::State(state)) => {
                 seq = Some(state.seq);
+                if let Some(mut steering) = steering.as_deref().map(locked) {
+                    if let Some(velocity) = steering.step(&state, Instant::now()) {
+                        write(stream, &velocity);
+                    }
+                    drive_end = steering.answer();
+                }
                 Inbound::State(state)
             }
             Ok(FromBody::Answer(answer)) => Inbound::Answer(answer),
             Err(bad) => Inbound::Bad(bad),
         })?;
+        if let Some(answer) = drive_end {
+            pass_on(Inbound::Answer(answer))?;
+        }
     }
 }
 

@@ -9,6 +9,7 @@ mod frame;
 mod listener;
 mod protocol;
 mod size;
+mod steering;
 
 use std::collections::BTreeMap;
 use std::process::ExitCode;

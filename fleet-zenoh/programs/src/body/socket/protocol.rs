@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use fleet_core::Invalid;
 use fleet_core::drive::Mode;
+use fleet_core::drive::velocity::Limits;
 use fleet_core::movement::Footprint;
 use schemars::{JsonSchema, SchemaGenerator};
 use serde::de::DeserializeOwned;
@@ -47,6 +48,8 @@ pub(super) struct Hello {
     /// Whether the body takes `extend`, so that its drives can grow.
     #[serde(default)]
     pub(super) extends: bool,
+    /// With this the body gets velocities, and no drives.
+    pub(super) velocity: Option<Speeds>,
     /// The radius of the disc in which the body can turn, in metres.
     #[schemars(range(min = 0.01, max = 50))]
     radius: Option<f64>,
@@ -59,6 +62,29 @@ pub(super) struct Hello {
     /// How hard the body brakes after a halt, in m/s².
     #[schemars(range(min = 0.05, max = 50))]
     braking: Option<f64>,
+}
+
+/// How a body that only takes velocities can move.
+#[derive(Clone, Copy, Debug, Deserialize, JsonSchema)]
+pub(super) struct Speeds {
+    /// The top speed ahead, in metres a second.
+    #[schemars(range(min = 0.05, max = 10))]
+    ahead: f64,
+    /// The top speed to each side, in metres a second.
+    #[serde(default)]
+    #[schemars(range(min = 0, max = 10))]
+    sideways: f64,
+    /// The top speed of a turn on the spot, in radians a second.
+    #[schemars(range(min = 0.1, max = 10))]
+    turn: f64,
+    /// The seconds in which the body makes two thirds of a change of its velocity. By default 0.3.
+    #[schemars(range(min = 0, max = 2))]
+    lag: Option<f64>,
+    /// By how many metres the poses of the standing body differ. By default 0.05.
+    #[schemars(range(min = 0.005, max = 0.2))]
+    sway: Option<f64>,
+    /// Whether the body gets velocities that hold its place between drives. By default it does.
+    pub(super) holds: Option<bool>,
 }
 
 /// The whole state of the body, ten times a second and before each answer.
@@ -171,7 +197,7 @@ pub(super) struct Command {
 }
 
 /// Until when a command is valid.
-#[derive(Clone, Copy, PartialEq, Debug, Serialize, JsonSchema)]
+#[derive(Clone, Copy, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
 pub(super) struct Term {
     /// The number of the command.
     pub(super) id: u64,
@@ -200,7 +226,7 @@ pub(super) enum Act {
 }
 
 /// A point of a drive.
-#[derive(Clone, PartialEq, Debug, Serialize, JsonSchema)]
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
 pub(super) struct Goal {
     pub(super) x: f64,
     pub(super) y: f64,
@@ -248,6 +274,15 @@ pub(super) enum Control {
         id: u64,
         #[serde(flatten)]
         to: Goal,
+    },
+    /// Move at this velocity, in metres and radians a second. It expires as a command does.
+    Velocity {
+        ahead: f64,
+        left: f64,
+        turn: f64,
+        seq: u64,
+        #[serde(rename = "for")]
+        seconds: f64,
     },
     /// End this command.
     Halt { id: u64 },
@@ -325,8 +360,7 @@ impl FromBody {
                 );
                 return Err(BadLine::new("hello", problem));
             }
-            let hello: Hello = typed(&value)?;
-            hello.footprint(Footprint::new()).map(|_| FromBody::Hello(hello))
+            typed(&value).and_then(Hello::checked).map(FromBody::Hello)
         } else if has("id") || has("is") {
             typed(&value).map(FromBody::Answer)
         } else if value.is_object() {
@@ -347,7 +381,40 @@ fn stated(
     changed.map_err(|invalid| BadLine::new(&invalid.field, &invalid.problem))
 }
 
+impl Speeds {
+    fn limits(self, braking: Option<f64>) -> Result<Limits, Invalid> {
+        let limits = Limits::new(self.ahead, self.sideways, self.turn)?;
+        let limits = braking.map_or(Ok(limits), |it| limits.with_braking(it))?;
+        let limits = self.lag.map_or(Ok(limits), |it| limits.with_lag(it))?;
+        self.sway.map_or(Ok(limits), |it| limits.with_sway(it))
+    }
+}
+
 impl Hello {
+    /// Those of a body that only takes velocities.
+    pub(super) fn limits(&self) -> Result<Option<Limits>, BadLine> {
+        let limits = self
+            .velocity
+            .map(|speeds| speeds.limits(self.braking))
+            .transpose();
+        limits.map_err(|invalid| BadLine::new(&format!("velocity.{}", invalid.field), &invalid.problem))
+    }
+
+    fn checked(mut self) -> Result<Self, BadLine> {
+        self.footprint(Footprint::new())?;
+        if self.limits()?.is_some() {
+            if self.rides_lifts {
+                return Err(BadLine::new(
+                    "rides_lifts",
+                    "a ride is a drive, so leave out `velocity`",
+                ));
+            }
+            // The follower takes growing drives, and keeps to their lines.
+            (self.extends, self.leeway) = (true, self.leeway.or(Some(0.0)));
+        }
+        Ok(self)
+    }
+
     /// Returns `before` with what this line states.
     pub(super) fn footprint(&self, before: Footprint) -> Result<Footprint, BadLine> {
         let footprint = stated(before, self.radius, Footprint::with_radius)?;
@@ -462,6 +529,10 @@ mod tests {
             (r#"{"hello":1,"stops_itself":true,"braking":0}"#, "braking"),
             (r#"{"seq":1,"radius":-0.5}"#, "radius"),
             (r#"{"pose":[1,2,0]}"#, "seq"),
+            (
+                r#"{"hello":1,"stops_itself":true,"velocity":{"ahead":1,"turn":0}}"#,
+                "velocity.turn",
+            ),
             (r#"{"seq":-1}"#, "seq"),
             (r#"{"seq":1,"pose_age":-1}"#, "pose_age"),
             (r#"{"seq":1,"fallen":"yes"}"#, "fallen"),

@@ -6,6 +6,7 @@ mod check;
 mod faults;
 mod protocol;
 pub(crate) mod vehicle;
+mod walker;
 
 use std::path::{Path, PathBuf};
 use std::process::Command;

@@ -27,6 +27,10 @@ pub(super) struct Played {
 
 impl Played {
     fn connect(socket: &SocketPath, stops_itself: bool) -> Self {
+        Self::greet(socket, &json!({"hello": 1, "stops_itself": stops_itself}))
+    }
+
+    fn greet(socket: &SocketPath, hello: &Value) -> Self {
         let stream = until("`robot` listens", || UnixStream::connect(&socket.0).ok());
         let ((tell, lines), reader) = (channel(), BufReader::new(stream.try_clone().unwrap()));
         thread::spawn(move || {
@@ -43,7 +47,7 @@ impl Played {
             sent: Vec::new(),
             heard: Vec::new(),
         };
-        body.send(&json!({"hello": 1, "stops_itself": stops_itself}));
+        body.send(hello);
         body
     }
 
@@ -386,6 +390,54 @@ fn the_begun_task_of_a_body_that_cannot_stop_goes_to_no_other_robot() {
     let _other = start_robot(&fleet, "other", None, &[]);
     until_said(&fleet, &["list"], "it waits for this robot");
     assert_eq!(fleet.task("weld").1.as_deref(), Some("cart"));
+}
+
+#[test]
+fn a_fall_manual_mode_and_a_jump_each_halt_the_drive_until_they_end() {
+    let (fleet, _socket, _robot, mut body) = site("body-modes", "", true);
+    submit(&fleet, &delivery());
+    body.does("drive");
+    body.does("work");
+    for (field, value, (mended, to)) in [
+        ("fallen", json!(true), ("fallen", false)),
+        ("manual", json!(true), ("manual", false)),
+        ("pose", json!([500, 0, 0]), ("localised", true)),
+    ] {
+        let drive = body.gets("drive");
+        body.state[field] = value;
+        body.gets("halt");
+        body.answer(&drive, "stopped");
+        body.state[mended] = to.into();
+    }
+    body.does("drive");
+    body.does("work");
+    until_done(&fleet);
+}
+
+#[test]
+fn a_body_gets_the_heading_of_its_stop_and_turns_if_it_faces_elsewhere() {
+    let (fleet, _socket, _robot, mut body) = site("body-heading", "robot.origin = [0, 0, 0.5]\n", true);
+    submit(
+        &fleet,
+        &json!({"id": "bin", "stops": [{"x": 2, "y": 0, "heading": 2.0}]}),
+    );
+    for _ in 0..2 {
+        assert!((body.does("drive")["heading"].as_f64().unwrap() - 1.5).abs() < 1e-3);
+    }
+    body.gets("work");
+}
+
+#[test]
+fn the_velocities_of_a_drive_expire_with_its_permit() {
+    let fleet = Fleet::with("body-velocity", 0, "robot.capacity = [10]\nrobot.silence = 0.4\n");
+    let socket = SocketPath::new("body-velocity");
+    let _robot = start_robot(&fleet, "cart", Some(&socket), &[]);
+    submit(&fleet, &delivery());
+    let hello = json!({"hello": 1, "stops_itself": true, "velocity": {"ahead": 1, "turn": 1}});
+    let mut body = Played::greet(&socket, &hello);
+    let line = body.next(|line| line["ahead"].as_f64() > Some(0.0));
+    assert!(line["for"].as_f64().unwrap() <= 0.4, "{line}");
+    assert!(body.heard.iter().all(|line| line["id"].is_null()));
 }
 
 #[test]
