@@ -44,7 +44,8 @@ NOT_FOLLOWED = ["tutorial.md", "body-protocol.md"]
 # Each page in these parts of the manual has a whole example, unless it is one of NO_CONSOLE.
 GUIDES = ("Connect a robot", "Set up a site", "Work with a site")
 # The tests fleet::embedded and fleet::ros2::manual run the examples of the first two. An upgrade needs two builds.
-NO_CONSOLE = ["embedding.md", "ros2.md", "upgrade.md"]
+# `.ci/release humanoids` runs the last.
+NO_CONSOLE = ["embedding.md", "ros2.md", "upgrade.md", "humanoids.md"]
 PATIENCE = 60  # seconds until a command of a whole example must print what the page shows
 # What differs from run to run: keys and hashes, moments, dates, times of day, and measurements.
 VARIES = (
@@ -61,13 +62,14 @@ ELSEWHERE = {
     r"^simulator\.md: simulate orchestrator\.toml --tasks tasks\.csv": "is run as written by examples/tests/simulate/site.rs",
     r"^embedding\.md: (?s:.*)--config fleet\.toml": "is run as written by the test fleet::embedded",
     r"^ros2\.md: (orchestrator|robot) ": "is run as written by the test fleet::ros2::manual",
+    r"^humanoids\.md: python3 ": "needs the files of Unitree; `.ci/release humanoids` runs the example",
     r"^ros2\.md: ros2 ": "needs ROS 2; the test fleet::ros2::manual stands in for it",
     r"\.md: pip install (\./fleet-|fleet_core_client)": "installs what the steps tutorial, native and wheel install",
 }
 if not DATA:
     ELSEWHERE["FOLDER"] = "needs published problems in FLEET_DATA"
 
-# Flags of cargo, curl, ROS 2, systemctl, fleet-etcd, the client in Python, and the comparison with other solvers.
+# Flags of cargo, curl, ROS 2, systemctl, fleet-etcd, the scripts in Python, and the comparison with other solvers.
 FOREIGN = {
     "--all-targets",
     "--bench",
@@ -93,6 +95,7 @@ FOREIGN = {
     "--open",
     "--path",
     "--peers",
+    "--picture",
     "--profile",
     "--release",
     "--test",
