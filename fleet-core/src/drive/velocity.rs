@@ -77,7 +77,7 @@ const FACING: f64 = 0.07;
 
 /// Turns the commands of the robot loop into velocities. It has no clock and no I/O.
 ///
-/// It needs a new pose at least once a second while the body moves. State the pose's age if that is more than a moment.
+/// It needs a new pose at least once a second. State the pose's age if that is more than a moment: one above 1.3 s counts as lost.
 /// A drive fails if the pose is lost or jumps. The follower never walks back to where the body was before a jump or a push.
 #[derive(Debug)]
 pub struct Follower {
