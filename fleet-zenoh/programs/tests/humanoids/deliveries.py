@@ -111,7 +111,6 @@ class Run:
         with self.world.lock:
             worker.trip(math.pi / 2)
         self.excused = "g1-2"
-        self.submit(*hall.deliveries(TASKS - 2))
         self.until("g1-1 has gone around, and a person is called", lambda: place(walker)[0] > 9.5 and self.is_called())
         self.require(worker.lies() and abs(place(worker)[1] - line) < 0.6, "g1-2 does not lie across the way")
         self.say(f"g1-1 has gone around g1-2: {self.alerts}")
@@ -169,6 +168,7 @@ def main() -> None:
     with hall.running(world, free_port(), free_port()) as url:
         run = Run(world, url)
         run.fall()
+        run.submit(*hall.deliveries(TASKS - len(run.tasks)))
         run.deliver(8)
         run.halt()
         run.deliver(12)

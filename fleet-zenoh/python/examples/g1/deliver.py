@@ -42,7 +42,6 @@ def main() -> None:
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     world, done, moment = World(given.model, hall.scene(), hall.STARTS), 0, None
     with contextlib.suppress(KeyboardInterrupt), hall.running(world, *free_ports()) as url:
-        print(f"the live page is at {url}", flush=True)
         hall.ask(f"{url}/v1/orders/submit", {"tasks": hall.deliveries(given.tasks)})
         while done < given.tasks:
             time.sleep(1)

@@ -88,14 +88,14 @@ def running(world: World, link_port: int, http_port: int) -> Iterator[str]:
     link, http = f"tcp/127.0.0.1:{link_port}", f"127.0.0.1:{http_port}"
     with tempfile.TemporaryDirectory() as folder, contextlib.ExitStack() as ending:
         settings = write_settings(Path(folder))
-        command = ["orchestrator", "--config", str(settings), "--id", "orchestrator-1", "--log-level", "warn"]
+        command = ["orchestrator", "--config", str(settings), "--id", "orchestrator-1", "--log-level", "error"]
         orchestrator = subprocess.Popen([*command, "--listen", link, "--http", http], start_new_session=True)
         ending.callback(ending.enter_context(orchestrator).kill)
         (stepping := threading.Thread(target=world.run)).start()
         ending.callback(stepping.join)
         ending.callback(setattr, world, "is_over", True)
         for name, g1 in world.robots.items():
-            arguments = ["--connect", link, "--site", f"park-{name}", "--log-level", "warn"]
+            arguments = ["--connect", link, "--site", f"park-{name}", "--log-level", "error"]
             robot = fleet.Robot(name, settings, stops_itself=True, braking=1.0, arguments=arguments, socket=f"{folder}/{name}")
             (thread := threading.Thread(target=join, args=(g1, robot), daemon=True)).start()
             ending.callback(thread.join, 10)
