@@ -23,7 +23,8 @@ pub fn describe_frame(frame: &[u8]) -> String {
         Some(change::KIND) => extension::<ChangeMessage>(frame),
         Some(charge::KIND) => extension::<charge::ChargeMessage>(frame),
         Some(halts::KIND) => extension::<halts::HaltMessage>(frame),
-        _ => wire::decode(frame, usize::MAX).map(message),
+        Some(kind) => Ok(format!("a frame of kind {kind}")),
+        None => wire::decode(frame, usize::MAX).map(message),
     };
     text.unwrap_or_else(|error| error.to_string())
 }

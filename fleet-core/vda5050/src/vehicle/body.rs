@@ -30,6 +30,10 @@ impl Body for Vehicle {
         let mut read = BodyState::of(self);
         read.pose_age = read.pose.and(self.link.position_age());
         read.localisations = self.link.last_state().map_or(0, |state| state.localisations);
+        read.is_paused = self.brake.has_paused
+            && self
+                .state()
+                .is_some_and(|state| state.is_paused && !state.is_driving);
         read.mode = match self.state() {
             Some(state) if state.mode == "STARTUP" => Mode::Unavailable,
             Some(state) if !state.is_automatic() => Mode::Manual,
