@@ -50,6 +50,8 @@ pub(super) struct Poses {
     restart: Option<PoseDoubt>,
     doubts: u32,
     jumped_at: Time,
+    /// When the poses were read again after a pause.
+    resumed: Time,
     localisations: u64,
     is_vouched_for: bool,
     bearings: Bearings,
@@ -74,6 +76,10 @@ impl Poses {
         };
         self.falls.read(now, state);
         let (step, first_read) = self.note_reading(now, here, moves);
+        // A process that has hung may read its last pose once more, with the age that it had then.
+        if step == 0.0 && now <= self.resumed + JITTER && self.jump.is_none() && self.believed.is_some() {
+            return;
+        }
         let measured = state.pose_age.map_or(first_read, |age| {
             Time::ZERO + now.since(Time::ZERO).saturating_sub(age)
         });
@@ -91,6 +97,9 @@ impl Poses {
     /// Returns the metres from the reading before, and since when the pose is `here`.
     fn note_reading(&mut self, now: Time, here: Point, moves: bool) -> (f64, Time) {
         let (before, [first, last]) = self.latest.unwrap_or((here, [now; 2]));
+        if now.since(last) > USUAL_PERIOD {
+            self.resumed = now;
+        }
         if before != here && moves {
             self.held = [self.held[1], last.since(first)];
         }

@@ -55,6 +55,25 @@ fn walkers_that_fall_and_lose_their_place_keep_apart_and_work_only_at_their_stop
 }
 
 #[test]
+fn right_poses_are_believed_after_faults_of_the_process() {
+    let scale = Scale {
+        robots: 3,
+        tasks: 4,
+        ..SMALL
+    };
+    for (seed, case) in [
+        (375, "its restart count changes after its first claim"),
+        (1038, "it hangs before the last pose of a drive"),
+    ] {
+        assert_eq!(
+            FloorStorm::draw_with_walkers(seed, scale).run(&mut ()).violation,
+            None,
+            "{case}"
+        );
+    }
+}
+
+#[test]
 fn mistakes_about_poses_and_falls_show_in_the_true_bodies() {
     for (bug, promise) in [
         (Bug::BelieveJump, "P1"),
