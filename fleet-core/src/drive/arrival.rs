@@ -28,7 +28,9 @@ pub(super) struct Arrival {
 
 /// By how many metres a body has missed the end of a drive without traffic control, if it has.
 pub(super) fn miss(state: &BodyState, end: Place) -> Option<f64> {
-    let metres = state.pose?.place.point()?.distance(end.point()?);
+    let metres = state
+        .distance_to_goal
+        .or_else(|| Some(state.pose?.place.point()?.distance(end.point()?)))?;
     (metres > state.goal_tolerance?).then_some(metres)
 }
 

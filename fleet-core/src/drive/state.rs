@@ -32,6 +32,8 @@ pub struct BodyState {
     /// Without traffic control, a drive that ends more than this many metres from its goal is a miss. With `None` the
     /// body's word counts.
     pub goal_tolerance: Option<f64>,
+    /// The metres from the pose to the end of the latest drive, for a body that has its own points for places.
+    pub distance_to_goal: Option<f64>,
     /// See [`Body::stops_by_itself`](super::Body::stops_by_itself). `None` counts as `true`, with a warning.
     pub stops_by_itself: Option<bool>,
     /// See [`Body::rides_lifts`](super::Body::rides_lifts).

@@ -84,6 +84,7 @@ pub struct Follower {
     limits: Limits,
     speed_limit: f64,
     holds: bool,
+    localisations: u64,
     tracker: Tracker,
     aim: Aim,
     way: Way,
@@ -112,6 +113,7 @@ impl Follower {
             limits,
             speed_limit: f64::INFINITY,
             holds: true,
+            localisations: 0,
             tracker: Tracker::new(limits),
             aim: Aim::Brake,
             way: Way::default(),
@@ -162,6 +164,13 @@ impl Follower {
     /// A body that is fallen, is steered by a person or has no pose gets at most one velocity of zero, and then `None`.
     pub fn step(&mut self, now: Time, state: &BodyState) -> Option<Velocity> {
         self.stepped = now;
+        // The place that it holds has other coordinates now.
+        if core::mem::replace(&mut self.localisations, state.localisations) < state.localisations
+            && matches!(self.aim, Aim::Hold(Some(_)))
+        {
+            self.tracker.forget();
+            self.aim = Aim::Hold(state.pose.and_then(Frame::of));
+        }
         let has_jumped = self.tracker.read(now, state);
         let takes_commands = matches!(state.mode, Mode::Automatic | Mode::Unavailable);
         let wanted = match self.tracker.here().filter(|_| takes_commands) {
@@ -251,7 +260,8 @@ impl Follower {
         if off.length() > MOVED[0] || off.turn.abs() > MOVED[1] || is_kept_off {
             return self.give_up("the body was moved");
         }
-        match self.tracker.is_frozen() {
+        // Even the smallest step would go on for ever if no pose showed it.
+        match self.tracker.is_stale() {
             true => STAND,
             false => {
                 steering::adjust(self.tracker.rest(here).to(place), self.limits).at_most(self.speed_limit)

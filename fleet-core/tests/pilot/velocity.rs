@@ -324,3 +324,30 @@ fn a_body_stays_where_a_person_has_put_it() {
         }
     }
 }
+
+#[test]
+fn a_body_that_holds_its_place_gets_no_steps_while_its_localisation_hangs() {
+    for mut walker in walkers() {
+        walker.bias = 0.03;
+        walker.tick();
+        walker.period = None;
+        walker.run(3);
+        assert!(
+            walker
+                .told
+                .is_none_or(|(_, go)| [go.ahead, go.left, go.turn] == [0.0; 3]),
+            "seed {}",
+            walker.seed
+        );
+    }
+}
+
+#[test]
+fn a_small_new_localisation_moves_no_body_that_holds_its_place() {
+    for mut walker in walkers() {
+        let before = walker.point();
+        (walker.bias, walker.state.localisations) = (0.2, 1);
+        walker.run(3);
+        walker.assert_below("metres moved", walker.point().distance(before), 0.1);
+    }
+}

@@ -121,6 +121,8 @@ def read(handlers: Handlers, before: Json) -> Json:
         if later["pose_age"] < state["pose_age"]:
             later["pose"] = read_fields(handlers, ["pose"], before).get("pose")
         state.update(later)
+    if "pose_age" in handlers.troubles:
+        state["pose"] = None  # without its age, an old pose would look new
     if (count := state.pop("localisations", None)) is not None:
         if handlers.localisations is not None and count > handlers.localisations:
             state["localised"] = True

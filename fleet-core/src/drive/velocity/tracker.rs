@@ -70,8 +70,7 @@ impl Tracker {
         self.reckon(now);
         let (age, last) = (state.pose_age.unwrap_or_default(), self.fixes.back().copied());
         let Some(pose) = state.pose.and_then(Frame::of).filter(|_| age <= BLIND) else {
-            self.anchor = None;
-            self.fixes.clear();
+            self.forget();
             return false;
         };
         let ago = |span| Time::ZERO + now.since(Time::ZERO).saturating_sub(span);
@@ -88,6 +87,16 @@ impl Tracker {
         let measured = ago(state.pose_age.unwrap_or(self.period));
         let is_new = measured >= at + WATCHED / 2 && (state.pose_age.is_some() || measured > self.moved);
         is_new && self.note_fix(measured, pose)
+    }
+
+    pub(super) fn forget(&mut self) {
+        self.anchor = None;
+        self.fixes.clear();
+    }
+
+    /// Whether the pose has stayed the very same for long. Either the body stands without help, or its localisation hangs.
+    pub(super) fn is_stale(&self) -> bool {
+        self.now.since(self.changed) > BLIND
     }
 
     fn reckon(&mut self, now: Time) {

@@ -130,6 +130,7 @@ impl<B: Body> fleet_core::Body for Adapter<B> {
         let (off_map, mode) = (self.on_map.fault(&self.body), self.body.read_state().mode);
         self.verdicts.add_to(&mut readings, off_map, mode);
         let is_unsafe = (self.is_unsafe)(readings);
+        self.body.set_unsafe(is_unsafe);
         let level = if is_unsafe { Level::Error } else { Level::Ok };
         vec![Status::new("safety", level, "")]
     }

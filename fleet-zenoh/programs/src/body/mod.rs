@@ -130,6 +130,8 @@ pub trait Body: Send {
     fn health(&mut self) -> Vec<Status> {
         Vec::new()
     }
+    /// Tells the body in each step whether the robot's checks forbid all motion, also the steps that only hold its place.
+    fn set_unsafe(&mut self, _is_unsafe: bool) {}
     /// Returns the whole state of the body. See [`fleet_core::Body::read_state`]; begin with [`state_of`].
     fn read_state(&self) -> BodyState {
         state_of(self)
@@ -180,6 +182,15 @@ pub fn give(mut command: BodyCommand<'_>, body: &mut (impl Body + ?Sized), now: 
         _ => return false,
     }
     true
+}
+
+/// Says that a body has missed the end of its drive. This is for callers of the single methods, such as a wrapper that does
+/// not pass `read_state` on to the robot loop.
+fn miss(state: &BodyState) -> Option<String> {
+    let metres = state.distance_to_goal?;
+    (metres > state.goal_tolerance?).then(|| {
+        format!("the body has ended its drive {metres:.2} m from the goal: see the setting goal_tolerance")
+    })
 }
 
 /// The footprint of a body that navigates by itself, and has stated nothing. A metre gets it around a person.

@@ -69,6 +69,8 @@ pub struct Ros2 {
     line: Option<Line>,
     trip: Option<Trip>,
     goal_tolerance: f64,
+    /// Whether the robot loop judges the arrival.
+    is_judged: bool,
     /// Whether a drive on granted floor has succeeded, and no pose has come since it began.
     is_unlocated: bool,
     measured: Option<Instant>,
@@ -86,8 +88,7 @@ pub struct Ros2 {
 /// The latest drive.
 #[derive(Clone, Copy, Debug)]
 struct Trip {
-    /// Its end, as the fleet has it and as Nav2 does.
-    to: Place,
+    /// Its end, as Nav2 has it.
     target: Target,
     is_granted: bool,
     /// Whether a pose has come since it was ordered.
@@ -204,6 +205,7 @@ impl Ros2 {
             trip: None,
             goal_tolerance,
             is_unlocated: false,
+            is_judged: false,
             pose: robot.pose(),
             charge: None,
             battery_timeout: robot.battery().map(|_| battery_timeout),
@@ -265,7 +267,6 @@ impl Ros2 {
         self.grants.drive(now);
         let target = self.target(to, heading);
         self.trip = target.as_ref().ok().map(|&target| Trip {
-            to,
             target,
             is_granted,
             has_pose: false,
@@ -296,8 +297,12 @@ impl Ros2 {
             _ => return false,
         }
         self.line = Some(Line { end, ..line });
-        self.trip = self.trip.map(|trip| Trip { to, target, ..trip });
+        self.trip = self.trip.map(|trip| Trip { target, ..trip });
         true
+    }
+
+    fn unjudged_miss(&self) -> Option<String> {
+        (!self.is_judged && matches!(self.act, Act::Driving)).then(|| super::miss(&self.read_state()))?
     }
 
     fn has_driven_to_face(&self, heading: Option<f64>) -> bool {
@@ -327,13 +332,18 @@ impl Body for Ros2 {
         // AMCL is silent at rest. After a goal that has brought neither a pose nor a success, the old pose may still hold.
         let knows_age = self.is_unlocated || self.trip.is_none_or(|trip| trip.has_pose);
         state.pose_age = self.measured.filter(|_| knows_age).map(|at| at.elapsed());
-        let is_measured = |trip: &Trip| trip.has_pose && trip.to == Place::Point(trip.target.point);
-        state.goal_tolerance = self.trip.filter(is_measured).map(|_| self.goal_tolerance);
+        let measured = self
+            .trip
+            .filter(|trip| trip.has_pose)
+            .zip(self.pose.place.point());
+        state.distance_to_goal = measured.map(|(trip, here)| here.distance(trip.target.point));
+        state.goal_tolerance = measured.map(|_| self.goal_tolerance);
         state.localisations = self.localisations.count();
         state
     }
 
     fn obey(&mut self, command: BodyCommand<'_>, now: Instant) -> bool {
+        self.is_judged = true;
         match command {
             // Nav2 has turned as far as its own tolerance asks, and the pose may not show the drive yet.
             BodyCommand::Turn(to) if self.has_driven_to_face(to.heading) => return false,
@@ -370,6 +380,7 @@ impl Body for Ros2 {
         match (&self.act, self.navigator.cause()) {
             (Act::Driving, Some(Cause::Obstacle)) => Progress::Blocked(reason),
             (Act::Driving, Some(Cause::Fault | Cause::Unknown)) => Progress::Failed(reason),
+            _ if self.unjudged_miss().as_ref() == Some(&reason) => Progress::Failed(reason),
             _ => Progress::Impossible(reason),
         }
     }
@@ -435,6 +446,9 @@ impl Body for Ros2 {
         self.warn_of_silence(now);
         self.is_unlocated |=
             drive == Drive::Arrived && self.trip.is_some_and(|trip| trip.is_granted && !trip.has_pose);
+        if let Some(miss) = self.unjudged_miss().filter(|_| drive == Drive::Arrived) {
+            return Doing::Failed(miss);
+        }
         let is_done = match (&self.act, drive, work) {
             (Act::Failed(why), ..) => return Doing::Failed(why.clone()),
             (Act::Working(_), _, Work::Done) => true,

@@ -53,6 +53,12 @@ pub(super) struct Arrival {
 pub(super) struct Connection(UnixStream, Option<Arc<Mutex<Steering>>>);
 
 impl Connection {
+    pub(super) fn set_unsafe(&self, is_unsafe: bool) {
+        if let Some(steering) = &self.1 {
+            locked(steering).is_forbidden = is_unsafe;
+        }
+    }
+
     pub(super) fn send(&mut self, line: &impl Serialize) {
         let mut steering = self.1.as_deref().map(locked);
         let takes = |steering: &mut Steering| steering.take(&serde_json::json!(line), Instant::now());

@@ -59,6 +59,9 @@ pub struct Socket {
     /// That of the latest state line. A body that is gone has not been stood up.
     mode: Mode,
     localisations: u64,
+    /// The end of the present drive in the body's coordinates, and whether the robot loop judges the arrival.
+    end: Option<Point>,
+    is_judged: bool,
     /// How far the body may be from the next line, in metres.
     leeway: Option<f64>,
     commands: Commands,
@@ -144,6 +147,8 @@ impl Socket {
             size: StatedSize::new(),
             mode: Mode::Automatic,
             localisations: 0,
+            end: None,
+            is_judged: false,
             leeway: None,
             commands: Commands::new(robot.battery().is_some()),
             permit: None,
@@ -310,6 +315,7 @@ impl Socket {
             .filter(|_| self.hello.is_some_and(|hello| hello.extends));
         let is_extended = goal.is_some_and(|goal| self.commands.extend(goal));
         if is_extended {
+            self.note_end(to);
             self.go_on(now);
         }
         is_extended
@@ -331,9 +337,15 @@ impl Socket {
             })
         });
         self.order(enter.chain([drive]).collect(), None, now);
+        self.note_end(to);
+    }
+
+    fn note_end(&mut self, to: Target) {
+        self.end = self.goal(to).map(|goal| Point::new(goal.x, goal.y));
     }
 
     fn order(&mut self, acts: Vec<Act>, at: Option<WorkAt>, now: Instant) {
+        self.end = None;
         let halt = self.commands.replace(acts, at, now);
         self.send(halt);
         self.go_on(now);
@@ -395,10 +407,15 @@ impl Body for Socket {
         state.pose_age = stated.map(|(age, link)| age + link.heard.elapsed());
         (state.mode, state.localisations) = (self.mode, self.localisations);
         state.goal_tolerance = Some(self.tolerance);
+        let pose = self.state().and_then(|state| state.pose);
+        state.distance_to_goal = pose
+            .zip(self.end)
+            .map(|([x, y, _], end)| end.distance(Point::new(x, y)));
         state
     }
 
     fn obey(&mut self, command: BodyCommand<'_>, now: Instant) -> bool {
+        self.is_judged = true;
         match command {
             BodyCommand::Drive(mut to) => {
                 // A ride in a lift has no line to keep to.
@@ -492,7 +509,18 @@ impl Body for Socket {
             self.disconnect();
         }
         self.go_on(now);
-        self.commands.doing()
+        match self.commands.doing() {
+            Doing::Finished if !self.is_judged => {
+                super::miss(&self.read_state()).map_or(Doing::Finished, Doing::Failed)
+            }
+            doing => doing,
+        }
+    }
+
+    fn set_unsafe(&mut self, is_unsafe: bool) {
+        self.link
+            .iter()
+            .for_each(|link| link.connection.set_unsafe(is_unsafe));
     }
 
     /// The state line was read before the node was asked. So the body's count ends no later than the node's, however long

@@ -29,7 +29,10 @@ pub(super) struct Steering {
     holds: bool,
     /// Whether the body's own code moves it at a charger.
     is_at_charger: bool,
+    /// By the body's own reading, and by all checks of the robot.
     is_unsafe: bool,
+    pub(super) is_forbidden: bool,
+    localisations: u64,
 }
 
 impl Steering {
@@ -43,6 +46,8 @@ impl Steering {
             holds,
             is_at_charger: false,
             is_unsafe: false,
+            is_forbidden: false,
+            localisations: 0,
         }
     }
 
@@ -105,8 +110,10 @@ impl Steering {
             self.is_unsafe = matches!(safety.level, Level::Error);
         }
         self.follower
-            .set_holding(self.holds && !self.is_at_charger && !self.is_unsafe);
+            .set_holding(self.holds && !self.is_at_charger && !self.is_unsafe && !self.is_forbidden);
         let mut body = BodyState::default();
+        self.localisations += u64::from(state.localised == Some(true));
+        body.localisations = self.localisations;
         body.pose = state
             .pose
             .map(|[x, y, heading]| Pose::new(Place::at(x, y), heading));
