@@ -451,7 +451,11 @@ impl Body for Socket {
     }
 
     fn classify(&self, reason: String) -> Progress {
-        self.commands.classify(reason)
+        match self.commands.doing() {
+            // Only its pose says that the drive has failed.
+            Doing::Finished if !self.is_judged => Progress::Failed(reason),
+            _ => self.commands.classify(reason),
+        }
     }
 
     fn load(&self) -> Option<f64> {
