@@ -88,7 +88,7 @@ fn a_goal_is_sent_again_after_a_transform_error_until_the_patience_is_over() {
 fn a_goal_has_the_heading_of_its_stop_and_a_turn_is_a_goal() {
     let (_router, server, mut body) = body("");
     let kinds = [
-        (BodyCommand::Drive as fn(Target) -> _, 90.0),
+        (BodyCommand::Drive as fn(Target) -> _, 90.0_f64),
         (BodyCommand::Follow, -45.0),
         (BodyCommand::Turn, 135.0),
     ];
