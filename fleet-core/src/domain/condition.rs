@@ -240,7 +240,7 @@ impl Condition {
             Condition::Blocked(blockage) => blockage.describe(name),
             Condition::Obstructed(obstacle) => obstacle.describe(),
             Condition::WrongLoad(mismatch) => mismatch.describe().to_string(),
-            Condition::Fallen => "has fallen: stand it up".to_string(),
+            Condition::Fallen => "has fallen: halt it, and stand it up".to_string(),
             Condition::DoubtedPose(PoseDoubt {
                 believed, reported, ..
             }) => format!(

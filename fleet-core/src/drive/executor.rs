@@ -409,6 +409,7 @@ impl<B: Body> Executor<B> {
                 ..self.machine.posture(now)
             },
             stands: (motion.has_stopped() || state.is_paused) && !self.stage.is_active(),
+            is_pushed: self.machine.is_pushed(now),
             has_charger: matches!(self.goal, Goal::Charger(_)),
             is_charging: self.is_charging(),
             drive: self.stage.drives_to(),

@@ -129,6 +129,12 @@ impl<B: Body> Machine<B> {
         self.posture(now).is_pose_late && self.motion.stood_for(now) < QUIET
     }
 
+    /// Whether the pose moves although the last drive has long ended.
+    pub(super) fn is_pushed(&self, now: Time) -> bool {
+        let shifted = self.poses.shifted();
+        now < shifted + QUIET && self.motion.stood_for(shifted) > QUIET && self.motion.is_still()
+    }
+
     pub(super) fn note_bearings(&mut self, bearings: Bearings) {
         self.poses.note_bearings(bearings);
     }

@@ -43,6 +43,8 @@ pub(super) struct Poses {
     latest: Option<(Point, [Time; 2])>,
     /// The first point since the last long step.
     origin: Option<Point>,
+    /// A point near the latest one, and since when the pose is near it.
+    rest: Option<(Point, Time)>,
     /// For how long the last two poses of a driving body stayed the same.
     held: [Duration; 2],
     /// Of a jump in this process, and of one across its start.
@@ -76,6 +78,12 @@ impl Poses {
         };
         self.falls.read(now, state);
         let (step, first_read) = self.note_reading(now, here, moves);
+        if self
+            .rest
+            .is_none_or(|(point, _)| point.distance(here) > 2.0 * (SWAY + state.footprint.pose_error()))
+        {
+            self.rest = Some((here, self.rest.map_or(Time::ZERO, |_| now)));
+        }
         // A process that has hung may read its last pose once more, with the age that it had then.
         if step == 0.0 && now <= self.resumed + JITTER && self.jump.is_none() && self.believed.is_some() {
             return;
@@ -214,7 +222,14 @@ impl Poses {
     }
 
     pub(super) fn doubt(&self) -> Option<PoseDoubt> {
-        self.jump.or(self.restart)
+        // A person may move the body meanwhile.
+        let (doubt, (reported, _)) = self.jump.or(self.restart).zip(self.rest)?;
+        Some(PoseDoubt { reported, ..doubt })
+    }
+
+    /// When the pose last moved by more than its noise.
+    pub(super) fn shifted(&self) -> Time {
+        self.rest.map_or(Time::ZERO, |(_, since)| since)
     }
 
     pub(super) const fn is_vouched_for(&self) -> bool {

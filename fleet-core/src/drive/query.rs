@@ -139,6 +139,7 @@ pub(super) struct Query {
     pub(super) posture: Posture,
     /// Whether the body has no command, and has reported the end of its last one.
     pub(super) stands: bool,
+    pub(super) is_pushed: bool,
     /// Whether the body charges or is on its way to that, and whether it charges.
     pub(super) has_charger: bool,
     pub(super) is_charging: bool,
@@ -259,8 +260,11 @@ impl Query {
         };
         turn.node.set_body_effect(turn.now, effect, turn.travel);
         turn.node.set_body_news(turn.now, self.news.clone(), turn.travel);
-        // A body that has lost its link has no command either, nor has one that a person steers.
-        let is_known = self.state.pose.is_some() && !self.is_unsafe && self.state.mode != Mode::Manual;
+        // A body that has lost its link has no command either, nor has one that a person steers or pushes.
+        let is_known = self.state.pose.is_some()
+            && !self.is_unsafe
+            && self.state.mode != Mode::Manual
+            && !self.is_pushed;
         let stands = Some(self.stands).filter(|stands| !stands || is_known);
         turn.node.set_body_stands(turn.now, stands, turn.travel);
         if let Some((ends, taken)) = self.driven {

@@ -100,6 +100,9 @@ pub enum Refusal {
     /// This robot reports no doubted pose.
     #[error("robot {0} reports no doubted pose")]
     NoDoubt(RobotId),
+    /// The doubted pose of this robot is outside the map.
+    #[error("the pose of robot {0} is outside the map: localise the robot, or bring it back")]
+    OffMap(RobotId),
 }
 
 impl From<Invalid> for Refusal {

@@ -157,8 +157,12 @@ fn a_robot_that_is_pushed_while_it_reports_twice_a_second_needs_nobody() {
         site.tick();
         assert!(!is_doubted(&site, 0));
     }
-    site.wait(2);
-    assert_eq!(way(&site, 0), [14.0]);
+    assert!(!site.chief.node().stands_still(id(0)));
+    site.wait(4);
+    assert_eq!(
+        (way(&site, 0), site.chief.node().stands_still(id(0))),
+        (vec![14.0], true)
+    );
 }
 
 #[test]

@@ -7,6 +7,7 @@ use core::time::Duration;
 use super::effect::{Awaited, Effect, Hitch};
 use super::pending::Pending;
 use super::{loads, tasks};
+use crate::condition::Condition;
 use crate::halt::{Halt, Resume};
 use crate::ids::RobotId;
 use crate::message::Drain;
@@ -17,6 +18,7 @@ use crate::orders::receipts::KEPT;
 use crate::orders::{Command, Order, Refusal, Stage};
 use crate::resource::FreeError;
 use crate::sorted::SortedSet;
+use crate::travel::PlaceError;
 
 /// How long a marker may take. It can be lost.
 const MARKER: Duration = Duration::from_secs(30);
@@ -134,21 +136,19 @@ fn free(
 }
 
 fn confirm_poses(robots: Option<&[RobotId]>, effect: &mut Effect, turn: &Turn<'_>) -> Result<(), Hitch> {
-    let doubt = |robot: RobotId| {
-        turn.node.body_condition(turn.now, robot)?;
-        Some(Awaited::Placed(robot, turn.node.last_doubt(robot)?))
+    let doubt = |robot: RobotId| match turn.node.body_condition(turn.now, robot)? {
+        Condition::DoubtedPose(doubt) => Some((doubt.reported, turn.node.last_doubt(robot)?)),
+        _ => None,
     };
-    for robot in robots.unwrap_or_default() {
-        effect
-            .awaited
-            .push(doubt(*robot).ok_or(Refusal::NoDoubt(*robot))?);
-    }
-    if robots.is_none() {
-        effect.awaited.extend(
-            turn.node
-                .members()
-                .filter_map(|member| doubt(member.robot().id())),
-        );
+    let members = turn.node.members().map(|member| member.robot().id());
+    let all = Vec::from_iter(members.filter(|robot| doubt(*robot).is_some()));
+    for &robot in robots.unwrap_or(&all) {
+        let (reported, stamp) = doubt(robot).ok_or(Refusal::NoDoubt(robot))?;
+        // Others would drive through the true body.
+        if turn.travel.check(reported.into()) == Err(PlaceError::Outside) {
+            return Err(Refusal::OffMap(robot).into());
+        }
+        effect.awaited.push(Awaited::Placed(robot, stamp));
     }
     Ok(())
 }

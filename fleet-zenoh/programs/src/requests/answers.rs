@@ -153,6 +153,7 @@ fn explain(refusal: &Refusal, given: &Given, node: &Node) -> Wrong {
             "robots",
             format_args!("names {}, which reports no doubted pose", names::robot(*robot)),
         ),
+        Refusal::OffMap(robot) => Wrong::new("robots", format_args!("the pose of {} is outside the map, so none is confirmed: localise that robot, or bring it back", names::robot(*robot))),
         Refusal::UnknownHalt(_) => Wrong::new(
             "halts",
             format_args!("{refusal}: `fleetctl status` lists the halts"),

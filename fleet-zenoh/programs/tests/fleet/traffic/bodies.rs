@@ -394,3 +394,12 @@ fn a_robot_faces_the_heading_of_its_stop_with_and_without_traffic_control() {
         );
     }
 }
+
+#[test]
+fn a_pose_outside_the_map_cannot_be_confirmed() {
+    let site = Site::open("bodies-off-map");
+    site.b.body().bias = [40.0, 0.0];
+    until_prints(&site.fleet, "status", DOUBT);
+    let said = err(&site.fleet.ctl(&["confirm-pose", "--all"]));
+    assert!(said.contains("the pose of b is outside the map"), "{said}");
+}
