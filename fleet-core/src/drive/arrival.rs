@@ -6,10 +6,12 @@ use super::command::Target;
 use super::course::Course;
 use super::state::BodyState;
 use crate::movement::Way;
-use crate::place::{Place, Point, Pose};
+use crate::place::{Place, Point};
 
 /// A body within this many radians of a heading faces it.
 const FACING: f64 = 0.1;
+/// One within this many metres of its stop stands on it.
+const ON_STOP: f64 = 0.08;
 /// Work fails when its body has left its room this often at one stop.
 const STRAYS: u32 = 3;
 
@@ -34,13 +36,29 @@ pub(super) fn miss(state: &BodyState, end: Place) -> Option<f64> {
     (metres > state.goal_tolerance?).then_some(metres)
 }
 
-/// The turn that a body with this `pose` needs for a `heading`.
-pub(super) fn turn_to(pose: Pose, heading: f64, leeway: Option<f64>) -> Option<Target> {
-    let is_off = libm::remainder(heading - pose.heading(), TAU).abs() > FACING;
-    is_off.then_some(Target {
-        place: pose.place,
-        heading: Some(heading),
-        leeway,
+/// The last adjustment that a body at its goal needs, to face a `heading` and to stand on its stop.
+///
+/// Anywhere within the fleet's tolerance counts as there. A body that was not `sent_to` the stop can often do better.
+pub(super) fn adjustment(
+    state: &BodyState,
+    sent_to: Option<Place>,
+    heading: Option<f64>,
+    course: &Course,
+) -> Option<Target> {
+    let pose = state.pose?;
+    let place = course.stop().map_or(pose.place, Place::Point);
+    let is_askew =
+        heading.is_some_and(|heading| libm::remainder(heading - pose.heading(), TAU).abs() > FACING);
+    let apart = pose
+        .place
+        .point()
+        .zip(course.stop())
+        .map_or(0.0, |(here, stop)| here.distance(stop));
+    let is_beside = sent_to != Some(place) && apart > ON_STOP + state.footprint.pose_error();
+    (is_askew || is_beside).then_some(Target {
+        place,
+        heading,
+        leeway: course.tolerance(),
     })
 }
 

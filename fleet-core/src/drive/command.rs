@@ -13,7 +13,8 @@ pub enum BodyCommand<'a> {
     Follow(Target),
     /// See [`Body::extend`](super::Body::extend). A body may refuse this.
     Extend(Target),
-    /// The body is at the target, and is to turn to its heading. A body may refuse this, and then works as it stands.
+    /// The body is at the target or just beside it. It is to step onto it, and to face its heading if it has one. A body may
+    /// refuse this, and then works as it stands.
     Turn(Target),
     /// See [`Body::work`](super::Body::work). The numbers are those of the stop, and [of the work](super::Body::number_work).
     Work(&'a Task, usize, u64),

@@ -3,6 +3,7 @@
 use super::query::{Reply, Standstill};
 use super::stage::Stage;
 use crate::movement::Way;
+use crate::place::Point;
 
 #[derive(Debug, Default)]
 pub(super) struct Course {
@@ -15,6 +16,8 @@ pub(super) struct Course {
     lacks_path: bool,
     /// How far the pose may be from the robot's lines, while it has a room.
     tolerance: Option<f64>,
+    /// Where it is to stand for its goal.
+    stop: Option<Point>,
     /// How often the resources of the node had changed.
     resource_changes: u64,
     /// Whether the robot has yet to give back a stretch of floor that was for its former goal.
@@ -28,6 +31,10 @@ impl Course {
 
     pub(super) const fn grant(&self) -> Option<u64> {
         self.grant
+    }
+
+    pub(super) const fn stop(&self) -> Option<Point> {
+        self.stop
     }
 
     pub(super) const fn tolerance(&self) -> Option<f64> {
@@ -63,6 +70,7 @@ impl Course {
     pub(super) fn note_reply(&mut self, reply: &mut Reply, is_still: bool) -> bool {
         self.grant = reply.grant.as_ref().map(|grant| grant.epoch);
         (self.way, self.lacks_path, self.tolerance) = (reply.way.take(), reply.lacks_path, reply.tolerance);
+        self.stop = reply.stop;
         self.has_spare_floor &= !is_still;
         core::mem::replace(&mut self.resource_changes, reply.resource_changes) != reply.resource_changes
     }

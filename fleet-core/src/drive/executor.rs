@@ -5,7 +5,7 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use core::time::Duration;
 
-use super::arrival::{Arrival, LEAVES_ROOM, turn_to};
+use super::arrival::{Arrival, LEAVES_ROOM, adjustment};
 use super::body::{Body, Notice, Progress};
 use super::command::BodyCommand;
 use super::course::Course;
@@ -539,19 +539,21 @@ impl<B: Body> Executor<B> {
 
     /// The body is at its goal.
     fn begin(&mut self, now: Time, node: &mut impl NodeAccess) {
-        let (facing, tolerance) = (
-            self.machine.pose().zip(self.goal.heading()),
-            self.course.tolerance(),
+        let turn = adjustment(
+            self.machine.state(),
+            self.machine.sent_to(),
+            self.goal.heading(),
+            &self.course,
         );
         // A body gets one try, because some tell no heading.
-        let facing = facing.filter(|_| !matches!(self.stage, Stage::Turn | Stage::AtStop(..)));
-        let turn = facing.and_then(|(pose, heading)| turn_to(pose, heading, tolerance));
+        let turn = turn
+            .filter(|_| self.goal.job().is_some() && !matches!(self.stage, Stage::Turn | Stage::AtStop(..)));
         if turn.is_some_and(|turn| self.machine.turn(now, turn)) {
             return self.stage = Stage::Turn;
         }
         self.retries.end_trip();
         self.arrival
-            .begin_work(self.machine.here(), tolerance, self.machine.state());
+            .begin_work(self.machine.here(), self.course.tolerance(), self.machine.state());
         match &self.goal {
             _ if self.arrival.keeps_leaving() => self.fail(now, LEAVES_ROOM.into(), node),
             Goal::Task(_) if self.load.differs() => self.stage = Stage::AtStop(Standstill::Load, now + TELL),

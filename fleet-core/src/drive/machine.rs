@@ -22,6 +22,8 @@ pub(super) struct Machine<B> {
     state: BodyState,
     motion: Motion,
     poses: Poses,
+    /// The end of its last line, unless it was halted since.
+    sent_to: Option<Place>,
     /// What the node was last told of the body's mode.
     told: (Option<Trouble>, Mode),
 }
@@ -42,6 +44,7 @@ impl<B: Body> Machine<B> {
             state: BodyState::default(),
             motion: Motion::default(),
             poses: Poses::default(),
+            sent_to: None,
             told: Default::default(),
         }
     }
@@ -153,6 +156,7 @@ impl<B: Body> Machine<B> {
     pub(super) fn halt(&mut self) {
         self.body.obey(BodyCommand::Halt);
         self.motion.note_halt();
+        self.sent_to = None;
     }
 
     /// Without traffic control.
@@ -175,6 +179,7 @@ impl<B: Body> Machine<B> {
         };
         self.poses.set_out(now, to.place, passage);
         self.motion.set_out(now, None);
+        self.sent_to = Some(to.place);
         self.body.obey(command);
     }
 
@@ -182,9 +187,14 @@ impl<B: Body> Machine<B> {
     pub(super) fn extend(&mut self, to: Target) -> bool {
         let is_taken = self.body.obey(BodyCommand::Extend(to));
         if is_taken {
+            self.sent_to = Some(to.place);
             self.poses.extend(to.place, to.leeway.unwrap_or(0.0));
         }
         is_taken
+    }
+
+    pub(super) const fn sent_to(&self) -> Option<Place> {
+        self.sent_to
     }
 
     /// Returns whether the body turns.

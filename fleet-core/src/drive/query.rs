@@ -176,6 +176,8 @@ pub(super) struct Reply {
     pub(super) way: Option<Way>,
     /// How far the pose may be from the robot's lines, if it has a room.
     pub(super) tolerance: Option<f64>,
+    /// Where traffic control has the robot stand for its goal.
+    pub(super) stop: Option<Point>,
     pub(super) bearings: Bearings,
     /// Whether another body is on the way that this one may still be driving.
     pub(super) is_way_barred: bool,
@@ -213,6 +215,7 @@ impl Query {
         reply.way = turn.node.way(turn.now, posture, turn.travel);
         let follower = turn.node.follower();
         (reply.is_goal_taken, reply.tolerance) = (follower.is_goal_taken(), follower.tolerance());
+        reply.stop = follower.stop();
         reply.is_way_barred = follower.is_barred() && !posture.is_still;
         reply.bearings = Bearings {
             top_speed: turn.node.top_speed(),
@@ -326,6 +329,7 @@ impl Query {
             left: node.time_to_act(self.task.map(|(task, ..)| task), now),
             way: None,
             tolerance: None,
+            stop: None,
             is_way_barred: false,
             bearings: Bearings::default(),
             is_goal_taken: false,

@@ -132,7 +132,10 @@ impl Body for Cart {
         let BodyCommand::Turn(target) = command else {
             return command.give_to(self);
         };
-        self.heading = target.heading.unwrap();
+        (self.x, self.heading) = (
+            target.place.point().unwrap().x(),
+            target.heading.unwrap_or(self.heading),
+        );
         true
     }
 

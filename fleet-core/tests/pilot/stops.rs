@@ -67,3 +67,11 @@ fn a_body_that_is_pushed_off_its_charger_stops_charging_and_goes_back() {
     site.until("it charges again", |site| site.cart(0).charges_to.is_some());
     assert_eq!(site.cart(0).x, 5.0);
 }
+
+#[test]
+fn a_body_that_stands_just_beside_its_stop_steps_onto_it_before_it_works() {
+    let mut site = corridor([Cart::at(2.14)], 1);
+    site.submit(task(1, &[2.0]));
+    site.until("the task is done", |site| site.is_done(1));
+    assert_eq!(site.cart(0).worked_at, [2.0]);
+}

@@ -197,6 +197,11 @@ impl Follower {
         self.is_on && self.claims == 0
     }
 
+    /// Where the robot is to stand for its goal.
+    pub(crate) fn stop(&self) -> Option<Point> {
+        self.target()?.vertex
+    }
+
     /// How far the pose may be from the robot's lines. `None` while it has none.
     pub(crate) fn tolerance(&self) -> Option<f64> {
         Some(self.holding.as_ref()?.route.as_ref()?.tolerance())

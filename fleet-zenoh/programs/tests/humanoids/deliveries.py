@@ -152,6 +152,8 @@ class Run:
             for pair in zip(poses[::2], poses[1::2]):
                 misses = [max(math.dist(at[:2], (to["x"], to["y"])) for at, to in zip(pair, stops)) for stops in left]
                 stops, miss = left.pop(misses.index(min(misses))), max(miss, min(misses))
+                if min(misses) > MISS:
+                    self.say(f"{stops} were served at {pair}")
                 turns = [math.remainder(at[2] - to.get("heading", at[2]), math.tau) for at, to in zip(pair, stops)]
                 askew = max(askew, *map(abs, turns))
         self.say(f"picks and drops were within {miss:.3f} m and {askew:.2f} rad; pelvises were {self.closest:.2f} m apart")
