@@ -263,12 +263,9 @@ impl Query {
         };
         turn.node.set_body_effect(turn.now, effect, turn.travel);
         turn.node.set_body_news(turn.now, self.news.clone(), turn.travel);
-        // A body that has lost its link has no command either, nor has one that a person steers or pushes.
-        let is_known = self.state.pose.is_some()
-            && !self.is_unsafe
-            && self.state.mode != Mode::Manual
-            && !self.is_pushed;
-        let stands = Some(self.stands).filter(|stands| !stands || is_known);
+        // A body without a link may stay busy for ever, or have no command. Nor has one that a person steers or pushes.
+        let is_sure = !self.is_unsafe && self.state.mode != Mode::Manual && !self.is_pushed;
+        let stands = Some(self.stands).filter(|stands| self.state.pose.is_some() && (!stands || is_sure));
         turn.node.set_body_stands(turn.now, stands, turn.travel);
         if let Some((ends, taken)) = self.driven {
             turn.node.note_drive(ends, taken, turn.travel);

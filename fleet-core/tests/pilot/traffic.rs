@@ -215,3 +215,20 @@ fn a_robot_whose_task_is_cancelled_gives_back_its_stretch() {
     site.wait(30);
     assert!(x < 5.0 && site.cart(0).x < x + 2.0, "{x} {}", site.cart(0).x);
 }
+
+#[test]
+fn a_person_can_remove_a_halted_robot_whose_body_was_lost_in_a_drive() {
+    let mut site = corridor([Cart::at(0.0)], 1);
+    site.submit(task(1, &[20.0]));
+    site.until("it drives", |site| site.cart(0).x > 1.0);
+    (site.cart_mut(0).is_lost, site.cart_mut(0).brakes_for) = (true, Duration::MAX);
+    site.halt(0, true);
+    site.wait(3);
+    let robot = fleet_core::RobotId::from_u128(10);
+    assert!(!site.chief.node().stands_still(robot));
+    assert_eq!(
+        site.chief.node().condition(site.now, robot),
+        Some(fleet_core::Condition::Halted)
+    );
+    site.chief_turn().order_floor(FloorOrder::Remove(robot)).unwrap();
+}

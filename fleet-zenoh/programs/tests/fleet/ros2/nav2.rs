@@ -112,7 +112,10 @@ fn a_goal_has_the_heading_of_its_stop_and_a_turn_is_a_goal() {
 #[test]
 fn a_goal_that_succeeds_at_the_end_of_the_one_before_is_sent_once_more() {
     let (_router, server, mut body) = body("ros2.replaces_goals = true");
-    body.follow(Point::new(2.0, 0.0), Instant::now());
+    body.obey(
+        BodyCommand::Follow(Target::new(Place::at(2.0, 0.0))),
+        Instant::now(),
+    );
     until("the first goal comes", || {
         body.look(Instant::now());
         server.accept_waiting()
