@@ -17,6 +17,7 @@ mod pilot;
 mod poses;
 mod query;
 mod reach;
+mod readings;
 mod reports;
 mod retries;
 mod stage;

@@ -114,13 +114,17 @@ impl<B: Body> Machine<B> {
             self.state.pose.and_then(|pose| pose.place.point()),
             self.poses.has_jumped(),
         );
-        let period = self.state.pose_age.is_none().then(|| self.poses.period());
+        let period = self
+            .state
+            .pose_age
+            .is_none()
+            .then(|| self.poses.readings().period());
         Posture {
             here: point.filter(|_| !has_jumped),
             doubted: point.filter(|_| has_jumped),
             is_pose_late: self.motion.is_pose_late(now, self.poses.measured(), period),
             is_vouched_for: self.poses.is_vouched_for(),
-            origin: self.poses.origin(),
+            origin: self.poses.readings().origin(),
             is_still: self.motion.is_still(),
             footprint: self.state.footprint,
             ..Posture::default()
@@ -134,7 +138,11 @@ impl<B: Body> Machine<B> {
 
     /// Whether the pose moves although the last drive has long ended.
     pub(super) fn is_pushed(&self, now: Time) -> bool {
-        let shifted = self.poses.shifted();
+        let shifted = self
+            .poses
+            .readings()
+            .rest()
+            .map_or(Time::ZERO, |(_, since)| since);
         now < shifted + QUIET && self.motion.stood_for(shifted) > QUIET && self.motion.is_still()
     }
 
@@ -144,7 +152,10 @@ impl<B: Body> Machine<B> {
 
     /// The levels of a new map may lie elsewhere in the fleet's plane.
     pub(super) fn note_new_map(&mut self) {
-        self.poses.forget();
+        // A body that has no pose now may come back with any, so its last one stays the measure.
+        if self.state.pose.is_some() {
+            self.poses.forget();
+        }
     }
 
     pub(super) fn configure(&mut self, parameters: &Parameters) {

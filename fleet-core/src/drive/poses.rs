@@ -4,6 +4,7 @@ use core::time::Duration;
 
 use super::falls::{Falls, LAG};
 use super::reach::{Passage, Reach};
+use super::readings::{BY_HAND, LONGEST_PERIOD, Readings, USUAL_PERIOD, USUAL_STEP};
 use super::state::{BodyState, Mode};
 use crate::condition::PoseDoubt;
 use crate::movement::Trouble;
@@ -13,12 +14,6 @@ use crate::time::Time;
 
 /// The metres that two poses of a standing body may differ beyond their stated error.
 const SWAY: f64 = 0.15;
-/// A person pushes a body at up to this many metres a second, or steers it at its own speed.
-const BY_HAND: f64 = 1.5;
-/// The time between two poses of a body that has shown no longer one, and the longest that counts.
-const USUAL_PERIOD: Duration = Duration::from_millis(500);
-const LONGEST_PERIOD: Duration = Duration::from_secs(2);
-const USUAL_STEP: f64 = BY_HAND * USUAL_PERIOD.as_secs_f64();
 /// How far a stated age can be off.
 pub(super) const JITTER: Duration = Duration::from_millis(100);
 
@@ -39,21 +34,12 @@ pub(super) struct Bearings {
 pub(super) struct Poses {
     /// The latest believed point, and when it was measured.
     believed: Option<(Point, Time)>,
-    /// The latest point, and when it was first and last read.
-    latest: Option<(Point, [Time; 2])>,
-    /// The first point since the last long step.
-    origin: Option<Point>,
-    /// A point near the latest one, and since when the pose is near it.
-    rest: Option<(Point, Time)>,
-    /// For how long the last two poses of a driving body stayed the same.
-    held: [Duration; 2],
+    readings: Readings,
     /// Of a jump in this process, and of one across its start.
     jump: Option<PoseDoubt>,
     restart: Option<PoseDoubt>,
     doubts: u32,
     jumped_at: Time,
-    /// When the poses were read again after a pause.
-    resumed: Time,
     localisations: u64,
     is_vouched_for: bool,
     bearings: Bearings,
@@ -77,15 +63,15 @@ impl Poses {
             return;
         };
         self.falls.read(now, state);
-        let (step, first_read) = self.note_reading(now, here, moves);
-        if self
-            .rest
-            .is_none_or(|(point, _)| point.distance(here) > 2.0 * (SWAY + state.footprint.pose_error()))
-        {
-            self.rest = Some((here, self.rest.map_or(Time::ZERO, |_| now)));
-        }
+        let (step, first_read) = self
+            .readings
+            .add(now, here, SWAY + state.footprint.pose_error(), moves);
         // A process that has hung may read its last pose once more, with the age that it had then.
-        if step == 0.0 && now <= self.resumed + JITTER && self.jump.is_none() && self.believed.is_some() {
+        if step == 0.0
+            && now <= self.readings.resumed() + JITTER
+            && self.jump.is_none()
+            && self.believed.is_some()
+        {
             return;
         }
         let measured = state.pose_age.map_or(first_read, |age| {
@@ -102,34 +88,17 @@ impl Poses {
         }
     }
 
-    /// Returns the metres from the reading before, and since when the pose is `here`.
-    fn note_reading(&mut self, now: Time, here: Point, moves: bool) -> (f64, Time) {
-        let (before, [first, last]) = self.latest.unwrap_or((here, [now; 2]));
-        if now.since(last) > USUAL_PERIOD {
-            self.resumed = now;
-        }
-        if before != here && moves {
-            self.held = [self.held[1], last.since(first)];
-        }
-        self.origin = self
-            .origin
-            .filter(|_| before.distance(here) <= USUAL_STEP)
-            .or(Some(here));
-        let first = if before == here { first } else { now };
-        self.latest = Some((here, [first, now]));
-        (before.distance(here), first)
-    }
-
     fn judge(&mut self, now: Time, readings: [(Point, Time); 2], step: f64, state: &BodyState, moves: bool) {
         let ([(from, since), (here, measured)], speed) = (readings, self.bearings.top_speed);
         // Time without a new pose does not count: a body that is moved without reporting can be anywhere.
         let period = match (state.mode, state.pose_age) {
             (Mode::Manual, _) => measured.since(since).clamp(USUAL_PERIOD, LONGEST_PERIOD),
             (_, Some(_)) => self
+                .readings
                 .period()
                 .max(USUAL_PERIOD)
                 .min(measured.since(since) + JITTER),
-            (_, None) => self.period().max(USUAL_PERIOD),
+            (_, None) => self.readings.period().max(USUAL_PERIOD),
         };
         let error = SWAY + 2.0 * state.footprint.pose_error();
         let unbidden = (speed.max(BY_HAND) * period.as_secs_f64()).max(state.footprint.dock());
@@ -164,17 +133,20 @@ impl Poses {
     pub(super) fn note_bearings(&mut self, bearings: Bearings) {
         self.bearings = bearings;
         let is_same = |doubt: &PoseDoubt, here: Point| doubt.reported.distance(here) <= USUAL_STEP;
-        self.restart = bearings.left_at.zip(self.latest).map(|(left_at, (here, _))| {
-            self.restart
-                .filter(|doubt| is_same(doubt, here))
-                .unwrap_or_else(|| self.new_doubt(left_at, here))
-        });
+        self.restart = bearings
+            .left_at
+            .zip(self.readings.latest())
+            .map(|(left_at, (here, _))| {
+                self.restart
+                    .filter(|doubt| is_same(doubt, here))
+                    .unwrap_or_else(|| self.new_doubt(left_at, here))
+            });
         if self
             .doubt()
             .is_some_and(|doubt| Some(doubt.number) == bearings.confirmed)
         {
             self.believe_next();
-            self.believed = self.latest.map(|(here, [_, read])| (here, read));
+            self.believed = self.readings.latest();
         }
     }
 
@@ -191,17 +163,15 @@ impl Poses {
     pub(super) fn set_out(&mut self, now: Time, to: Place, passage: Passage) {
         self.reach.set_out(now, self.measured());
         self.reach.add(self.believed.map(|(here, _)| here), to, passage);
-        // The time that it has stood says nothing of how often its poses come.
-        self.held = [self.period(); 2];
+        self.readings.set_out();
     }
 
     pub(super) fn extend(&mut self, to: Place, leeway: f64) {
         self.reach.add(None, to, Passage::Line(leeway));
     }
 
-    /// The time between two poses of the body while it drives.
-    pub(super) fn period(&self) -> Duration {
-        self.held[0].min(self.held[1]).min(LONGEST_PERIOD)
+    pub(super) const fn readings(&self) -> &Readings {
+        &self.readings
     }
 
     /// When the latest believed pose was measured. Without a stated age, that is when it was first read.
@@ -213,23 +183,14 @@ impl Poses {
         self.reach.arrive();
     }
 
-    pub(super) const fn origin(&self) -> Option<Point> {
-        self.origin
-    }
-
     pub(super) const fn has_jumped(&self) -> bool {
         self.jump.is_some()
     }
 
     pub(super) fn doubt(&self) -> Option<PoseDoubt> {
         // A person may move the body meanwhile.
-        let (doubt, (reported, _)) = self.jump.or(self.restart).zip(self.rest)?;
+        let (doubt, (reported, _)) = self.jump.or(self.restart).zip(self.readings.rest())?;
         Some(PoseDoubt { reported, ..doubt })
-    }
-
-    /// When the pose last moved by more than its noise.
-    pub(super) fn shifted(&self) -> Time {
-        self.rest.map_or(Time::ZERO, |(_, since)| since)
     }
 
     pub(super) const fn is_vouched_for(&self) -> bool {

@@ -263,7 +263,7 @@ impl Query {
         };
         turn.node.set_body_effect(turn.now, effect, turn.travel);
         turn.node.set_body_news(turn.now, self.news.clone(), turn.travel);
-        // A body without a link may stay busy for ever, or have no command. Nor has one that a person steers or pushes.
+        // A body without a command can still move: if it has no link, or if a person steers or pushes it.
         let is_sure = !self.is_unsafe && self.state.mode != Mode::Manual && !self.is_pushed;
         let stands = Some(self.stands).filter(|stands| self.state.pose.is_some() && (!stands || is_sure));
         turn.node.set_body_stands(turn.now, stands, turn.travel);

@@ -239,7 +239,7 @@ impl Follower {
                 self.aim = Aim::Hold(None);
                 None
             }
-            // One zero is enough, and more would hinder whoever moves the body.
+            // A body that stands gets no further commands: they would hinder a person who moves it.
             Aim::Brake | Aim::Hold(_) => {
                 self.aim = match self.tracker.stands() {
                     true => Aim::Hold(Some(here)),

@@ -52,7 +52,7 @@ pub use planner::{Aim, Heading, Move, Mover, Planner, PlannerSettings, Spacing};
 #[cfg(feature = "sim")]
 pub(crate) use roadmap::discs_overlap;
 pub use roadmap::{Capacity, Flaw, Floor, Lane, Roadmap, RoadmapBuilder};
-pub(crate) use roadmap::{is_on, reaches};
+pub(crate) use roadmap::{along, is_on, nearest_on, reaches};
 #[cfg(feature = "sim")]
 pub(crate) use rules::Defect;
 pub use rules::Rules;

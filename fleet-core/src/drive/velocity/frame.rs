@@ -2,6 +2,7 @@
 
 use core::f64::consts::TAU;
 
+use crate::movement::along;
 use crate::place::{Point, Pose};
 
 /// A pose, or a step as the body sees it: `x` is then ahead, and `y` to the left.
@@ -69,15 +70,5 @@ impl Frame {
 
 /// The point that is `metres` on the way `from` one point `to` another, or the nearer end.
 pub(super) fn towards(from: Point, to: Point, metres: f64) -> Point {
-    let share = (metres / from.distance(to).max(1e-9)).clamp(0.0, 1.0);
-    Point::new(
-        from.x() + (to.x() - from.x()) * share,
-        from.y() + (to.y() - from.y()) * share,
-    )
-}
-
-/// The point of a line that is nearest to `point`.
-pub(super) fn foot(from: Point, to: Point, point: Point) -> Point {
-    let product = (point.x() - from.x()) * (to.x() - from.x()) + (point.y() - from.y()) * (to.y() - from.y());
-    towards(from, to, product / from.distance(to).max(1e-9))
+    along([from, to], (metres / from.distance(to).max(1e-9)).clamp(0.0, 1.0))
 }

@@ -3,9 +3,10 @@
 use alloc::collections::VecDeque;
 use core::time::Duration;
 
-use super::frame::{Frame, foot};
+use super::frame::Frame;
 use super::limits::{Limits, STAND, Velocity};
 use crate::drive::state::BodyState;
+use crate::movement::nearest_on;
 use crate::time::Time;
 
 /// A body moves for at most this long without a new pose.
@@ -134,7 +135,7 @@ impl Tracker {
         if let Some(([from, reckoned_from], &(at, before))) = self.anchor.zip(self.fixes.back()) {
             let (step, seconds) = (reckoned_from.to(reckoned), measured.since(at).as_secs_f64());
             // A body that is held back makes only a part of its step.
-            let explained = foot(before.point(), before.then(step).point(), pose.point());
+            let explained = nearest_on([before.point(), before.then(step).point()], pose.point());
             has_jumped = explained.distance(pose.point()) > JUMP[0] + self.limits.sway
                 || before.to(pose).turn.abs() > JUMP[1] + step.turn.abs();
             let (expected, share) = (from.then(step), seconds / (seconds + SMOOTHING));

@@ -2,7 +2,8 @@
 
 use alloc::collections::VecDeque;
 
-use super::frame::{Frame, foot, towards};
+use super::frame::{Frame, towards};
+use crate::movement::nearest_on;
 use crate::place::Point;
 
 /// The most lines that are kept.
@@ -43,7 +44,7 @@ impl Way {
     pub(super) fn advance(&mut self, here: Point) -> bool {
         let mut from = self.from.unwrap_or(here);
         while let (Some(&(corner, _)), Some(&(next, _))) = (self.lines.front(), self.lines.get(1)) {
-            let (on_this, on_next) = (foot(from, corner, here), foot(corner, next, here));
+            let (on_this, on_next) = (nearest_on([from, corner], here), nearest_on([corner, next], here));
             let (left, sight) = (on_this.distance(corner), self.sight());
             let is_round = left < sight / 2.0 && on_next.distance(here) <= on_this.distance(here);
             if !is_round && left > sight / 4.0 {
@@ -64,7 +65,7 @@ impl Way {
         let start = self
             .from
             .zip(self.lines.front())
-            .map(|(from, (to, _))| foot(from, *to, here));
+            .map(|(from, (to, _))| nearest_on([from, *to], here));
         start
             .into_iter()
             .chain(ends.clone())

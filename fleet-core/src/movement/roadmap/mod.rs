@@ -15,8 +15,8 @@ pub use builder::RoadmapBuilder;
 pub use capacity::{Capacity, Flaw};
 use lists::Lists;
 use parts::Role;
-pub(super) use sweep::{Line, along, distance, distance_to, nearest_on, share_of};
-pub(crate) use sweep::{discs_overlap, is_on, reaches};
+pub(super) use sweep::{Line, distance, distance_to, share_of};
+pub(crate) use sweep::{along, discs_overlap, is_on, nearest_on, reaches};
 
 use crate::invalid::{Invalid, at_most, in_range};
 use crate::place::Point;

@@ -19,7 +19,7 @@ const CROWDED: &str = "is too large for lanes that lie so close: they have too m
 pub(in crate::movement) type Line = [Point; 2];
 
 /// The point at this share of `line`.
-pub(in crate::movement) fn along([from, to]: Line, share: f64) -> Point {
+pub(crate) fn along([from, to]: Line, share: f64) -> Point {
     Point::new(
         from.x() + (to.x() - from.x()) * share,
         from.y() + (to.y() - from.y()) * share,
@@ -36,7 +36,7 @@ fn square_to(point: Point, [from, to]: Line) -> f64 {
 }
 
 /// The point of `line` that is nearest to `point`.
-pub(in crate::movement) fn nearest_on(line: Line, point: Point) -> Point {
+pub(crate) fn nearest_on(line: Line, point: Point) -> Point {
     along(line, share_of(line, point).clamp(0.0, 1.0))
 }
 

@@ -16,6 +16,8 @@ pub(super) struct Reporter {
     pub(super) has_pose: Option<bool>,
     /// Whether the body may be driving on by itself, also after a halt. It then keeps all that it was granted.
     pub(super) drives_on: bool,
+    /// Whether traffic control has yet to compare the pose with where an earlier process has left the body.
+    pub(super) is_unplaced: bool,
     /// Whether the map had no path for the latest move.
     pub(super) lacks_path: bool,
     /// Where a drive out of a resource has failed, until the body is elsewhere.
@@ -91,7 +93,7 @@ impl Reporter {
         let drives_on = self.drives_on && !cx.config.resources.is_empty();
         let stands = !has_pose || (must_stand && !resources.is_empty());
         Position {
-            resources: (has_pose && !drives_on).then_some(resources),
+            resources: (has_pose && !drives_on && !self.is_unplaced).then_some(resources),
             stall: match self.lacks_path && !robot.must_stand() {
                 true => Some(Stall::NoPath),
                 false => stands.then_some(Stall::Stands),
