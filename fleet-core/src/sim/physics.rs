@@ -45,6 +45,11 @@ impl BodyModel {
         }
     }
 
+    /// Returns how the body accelerates and turns.
+    pub const fn dynamics(&self) -> Dynamics {
+        self.dynamics
+    }
+
     /// Lets the pose that the body tells be off by up to this many `metres`.
     ///
     /// # Errors
@@ -388,10 +393,43 @@ fn moved(point: Point, metres: f64, angle: f64) -> Point {
     )
 }
 
+/// The point at this `share` of a line, or its nearer end. Of a line without length, a share can be infinite or no number.
 pub(super) fn between(from: Point, to: Point, share: f64) -> Point {
     if share >= 1.0 || share.is_nan() {
         return to;
     }
-    let mix = |a: f64, b: f64| a + (b - a) * share;
+    let mix = |a: f64, b: f64| a + (b - a) * share.max(0.0);
     Point::new(mix(from.x(), to.x()), mix(from.y(), to.y()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_body_stays_on_a_way_whose_points_repeat_at_any_speed() {
+        let mut random = Random::new(1);
+        for _ in 0..5000 {
+            let dynamics = Dynamics::new(0.1 + random.unit(), 1.0).unwrap();
+            let mut start = Knot::standing(Time::ZERO, Point::new(0.0, 1.0), 0.0);
+            start.speed = 1.5 * random.unit();
+            let mut x = 0.0;
+            let way = [(); 6].map(|()| {
+                x += [0.0, 1e-15, 2.0][random.below(3)] * random.unit();
+                Point::new(x, 1.0)
+            });
+            for Knot {
+                point,
+                speed,
+                heading,
+                ..
+            } in knots(dynamics, start, &way, 1.2, true)
+            {
+                assert!(
+                    (0.0..=x).contains(&point.x()) && (speed + heading).is_finite(),
+                    "{point:?} of {way:?}"
+                );
+            }
+        }
+    }
 }
