@@ -236,8 +236,8 @@ impl<B: Body> Executor<B> {
     }
 
     #[cfg(feature = "sim")]
-    pub(crate) const fn has_goal(&self) -> bool {
-        !matches!(self.goal, Goal::Idle)
+    pub(crate) fn goal(&self) -> Option<Place> {
+        self.goal.place()
     }
 
     #[cfg(feature = "sim")]

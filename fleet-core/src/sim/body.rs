@@ -5,7 +5,9 @@ use std::time::Duration;
 
 use super::happening::Doing;
 use super::physics::{Disc, Knot, Physics};
+use super::route::{along, driven, heading, leg, seconds, timed, under_way};
 use super::stalls::Stalls;
+use super::time_split::TimeSplit;
 use crate::action::Action;
 use crate::drive::{self, Progress};
 use crate::health::{Level, Status};
@@ -38,7 +40,8 @@ pub(super) struct Body {
     doing: Doing,
     route: Vec<(Time, Point)>,
     metres: f64,
-    /// When place, charge and metres were last brought up to date.
+    time: TimeSplit,
+    /// When place, charge, metres and time were last brought up to date.
     settled: Time,
     /// When what it does now ends by itself.
     until: Time,
@@ -109,6 +112,7 @@ impl Body {
             doing: Doing::Idle,
             route: Vec::new(),
             metres: 0.0,
+            time: TimeSplit::default(),
             settled: Time::ZERO,
             until: Time::NEVER,
             frozen: None,
@@ -310,6 +314,7 @@ impl Body {
         }
         self.safety.is_violated |= self.safety.fails && metres > 0.0 && !self.is_braking();
         self.metres += metres;
+        self.time = self.time_after(now, metres);
         self.settled = now;
         if let Some(battery) = self.battery {
             let level = match self.doing {
@@ -319,6 +324,33 @@ impl Body {
             };
             self.battery = Some(battery.at_level(level));
         }
+    }
+
+    /// How it has spent its time up to `now`.
+    pub(super) fn time_at(&self, now: Time) -> TimeSplit {
+        let metres = match self.moves_along() {
+            [] => 0.0,
+            route => driven(route, self.settled, now),
+        };
+        self.time_after(now, metres)
+    }
+
+    /// The same, if it has driven this many `metres` since it was settled.
+    fn time_after(&self, now: Time, metres: f64) -> TimeSplit {
+        let seconds = now.since(self.settled).as_secs_f64();
+        // A ride in a lift has no route, and neither has a way without a shape.
+        let motion = match self.route.is_empty() && self.is_driving() {
+            true => [seconds; 2],
+            false => [
+                under_way(self.moves_along(), self.settled, now),
+                metres / self.speed,
+            ],
+        };
+        self.time.after(self.doing, seconds, motion)
+    }
+
+    pub(super) fn set_charging_time(&mut self, time: Duration) {
+        self.charging_time = time.as_secs_f64().max(1.0);
     }
 
     fn flat_at(&self) -> Time {
@@ -605,81 +637,4 @@ impl drive::Body for Body {
                 .then(|| Status::new("safety", level, "")),
         )
     }
-}
-
-fn seconds(seconds: f64) -> Duration {
-    Duration::try_from_secs_f64(seconds.max(0.0)).unwrap_or(Duration::MAX)
-}
-
-/// When each point of `path` is reached.
-fn timed(path: &[Point], now: Time, speed: f64) -> Vec<(Time, Point)> {
-    let mut metres = 0.0;
-    let mut route = Vec::with_capacity(path.len());
-    for (k, point) in path.iter().enumerate() {
-        metres += k
-            .checked_sub(1)
-            .map_or(0.0, |before| path[before].distance(*point));
-        route.push((now + seconds(metres / speed), *point));
-    }
-    route
-}
-
-/// The leg of `route` that is driven at `now`, by the index of its end.
-fn leg(route: &[(Time, Point)], now: Time) -> usize {
-    route
-        .partition_point(|(at, _)| *at <= now)
-        .clamp(1, route.len().max(2) - 1)
-}
-
-/// Where a robot on `route` is at `now`, and the point that it drives to.
-fn along(route: &[(Time, Point)], now: Time) -> Option<(Point, Point)> {
-    let end = leg(route, now);
-    let ((left, from), (right, to)) = (*route.get(end - 1)?, *route.get(end).or(route.last())?);
-    let whole = right.since(left).as_secs_f64();
-    let share = if whole > 0.0 {
-        (now.since(left).as_secs_f64() / whole).min(1.0)
-    } else {
-        1.0
-    };
-    let mix = |a: f64, b: f64| a + (b - a) * share;
-    Some((Point::new(mix(from.x(), to.x()), mix(from.y(), to.y())), to))
-}
-
-/// Metres driven on `route` between two moments.
-fn driven(route: &[(Time, Point)], from: Time, to: Time) -> f64 {
-    let at = |now: Time| {
-        let end = leg(route, now);
-        let whole: f64 = route[..end.min(route.len())]
-            .windows(2)
-            .map(|pair| pair[0].1.distance(pair[1].1))
-            .sum();
-        let start = route[(end - 1).min(route.len() - 1)].1;
-        whole + along(route, now).map_or(0.0, |(point, _)| start.distance(point))
-    };
-    (at(to) - at(from)).max(0.0)
-}
-
-/// The direction from one point to another, to the nearest of eight.
-fn heading(from: Point, to: Point) -> Option<f64> {
-    const EIGHTH: f64 = core::f64::consts::FRAC_PI_4;
-    let (dx, dy) = (to.x() - from.x(), to.y() - from.y());
-    if dx == 0.0 && dy == 0.0 {
-        return None;
-    }
-    // tan(pi / 8): where one of the eight directions gives way to the next.
-    let (flat, steep) = (
-        dy.abs() < 0.414_213_562_373_095 * dx.abs(),
-        dx.abs() < 0.414_213_562_373_095 * dy.abs(),
-    );
-    let eighths = match (dx > 0.0, dy > 0.0) {
-        (true, _) if flat => 0.0,
-        (false, _) if flat => 4.0,
-        (_, true) if steep => 2.0,
-        (_, false) if steep => -2.0,
-        (true, true) => 1.0,
-        (false, true) => 3.0,
-        (false, false) => -3.0,
-        (true, false) => -1.0,
-    };
-    Some(eighths * EIGHTH)
 }

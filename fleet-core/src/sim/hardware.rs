@@ -8,7 +8,7 @@ use crate::ids::TaskId;
 use crate::node::Node;
 use crate::node::turn::Turn;
 use crate::output::Event;
-use crate::place::{Point, Pose};
+use crate::place::{Place, Point, Pose};
 use crate::time::Time;
 
 /// The simulated machine behind a [`Body`] of your own. [`Sim::set_hardware`](super::Sim::set_hardware) gives it to a robot.
@@ -46,7 +46,7 @@ pub trait Hardware: Any {
 pub(super) struct Aim {
     pub(super) task: Option<TaskId>,
     pub(super) standstill: Option<Standstill>,
-    pub(super) has_goal: bool,
+    pub(super) goal: Option<Place>,
     pub(super) needs_charger: bool,
 }
 
@@ -55,7 +55,7 @@ impl Aim {
         Aim {
             task: executor.task(),
             standstill: executor.standstill(),
-            has_goal: executor.has_goal(),
+            goal: executor.goal(),
             needs_charger: executor.needs_charger(),
         }
     }

@@ -100,11 +100,20 @@ impl Sim {
     /// A halted body brakes as hard as [`Config::stopping`](crate::Config::stopping) demands. One whose process dies or
     /// hangs stands at once.
     pub fn set_bodies(&mut self, model: BodyModel) {
-        for slot in &mut self.slots {
-            let seed = self.floor.seed ^ slot.node.id().scrambled();
-            if let Some(body) = &mut slot.body {
-                body.physics = Some(Box::new(Physics::new(model, seed, self.config.stopping)));
-            }
+        (0..self.slots.len()).for_each(|slot| self.set_model(slot, model));
+    }
+
+    /// Like [`set_bodies`](Self::set_bodies), for the body of one `robot`.
+    pub fn set_body(&mut self, robot: RobotId, model: BodyModel) {
+        if let Some(&slot) = self.index.get(&robot.node()) {
+            self.set_model(slot, model);
+        }
+    }
+
+    fn set_model(&mut self, slot: usize, model: BodyModel) {
+        let seed = self.floor.seed ^ self.slots[slot].node.id().scrambled();
+        if let Some(body) = &mut self.slots[slot].body {
+            body.physics = Some(Box::new(Physics::new(model, seed, self.config.stopping)));
         }
     }
 
@@ -120,14 +129,28 @@ impl Sim {
         }
     }
 
+    /// Lets the battery of `robot` charge from empty to full in `time`, whatever the [`Setup`](super::Setup) says. Call this
+    /// before the first step.
+    pub fn set_charging_time(&mut self, robot: RobotId, time: Duration) {
+        let slot = self.index.get(&robot.node());
+        if let Some(body) = slot.and_then(|slot| self.slots[*slot].body.as_mut()) {
+            body.set_charging_time(time);
+        }
+    }
+
     /// Puts a pallet or a person on the floor. Call this before the first step.
     ///
     /// A body stops before it, waits for three seconds, and then ends its drive as [blocked](crate::Progress::Blocked). Its
     /// radius is that of its [footprint](Self::set_footprint), or of the [count of overlaps](Self::count_overlaps), or else 0.25 m.
     pub fn add_blocker(&mut self, blocker: Blocker) {
-        let mut bodies = self.slots.iter().filter_map(|slot| slot.body.as_ref());
-        if bodies.any(|body| body.physics.is_none()) {
-            self.set_bodies(BodyModel::new(Dynamics::IDEAL));
+        for slot in 0..self.slots.len() {
+            if self.slots[slot]
+                .body
+                .as_ref()
+                .is_some_and(|body| body.physics.is_none())
+            {
+                self.set_model(slot, BodyModel::new(Dynamics::IDEAL));
+            }
         }
         if self.floor.blockers.is_empty() {
             self.agenda.enter(self.now, SimEvent::Blockers);

@@ -12,6 +12,7 @@ use crate::ids::TaskId;
 use crate::node::Node;
 use crate::node::turn::Turn;
 use crate::output::Event;
+use crate::place::Place;
 use crate::robot::Robot;
 use crate::time::Time;
 
@@ -136,6 +137,10 @@ impl Piloted {
         self.aim().task
     }
 
+    pub(super) fn goal(&self) -> Option<Place> {
+        self.aim().goal
+    }
+
     pub(super) fn standstill(&self) -> Option<Standstill> {
         self.aim().standstill
     }
@@ -153,7 +158,7 @@ impl Piloted {
         // Without resources and traffic control an idle robot is in nobody's way.
         let has_business = self.asks_for_way
             || self.was_halted
-            || self.executor.has_goal()
+            || self.executor.goal().is_some()
             || self.executor.has_load_to_report();
         match self.is_running() && has_business && self.external.is_none() {
             true => self.executor.due(),
@@ -166,10 +171,10 @@ impl Piloted {
         let Aim {
             task,
             standstill,
-            has_goal,
+            goal,
             needs_charger,
         } = self.aim();
-        let is_off_way = standstill == Some(Standstill::OffWay);
+        let (has_goal, is_off_way) = (goal.is_some(), standstill == Some(Standstill::OffWay));
         self.strays += u64::from(!std::mem::replace(&mut self.is_off_way, is_off_way) && is_off_way);
         let goes = match self.is_under_control {
             // A robot that only makes way is still idle, and one that waits for floor is still on its way.
