@@ -107,6 +107,11 @@ pub(crate) struct Args {
     #[arg(long, value_name = "SECONDS", value_parser = seconds)]
     pub(crate) duration: Option<Duration>,
 
+    /// Simulated seconds after the first order that do not count for the orders an hour [default: a fifth of the run, at
+    /// most 600].
+    #[arg(long, value_name = "SECONDS", value_parser = warm_up, conflicts_with = "lockstep")]
+    pub(crate) warm_up: Option<f64>,
+
     /// Who hears whom without the help of others: full, line, ring, star, or the RANGE of radios in metres [default: the
     /// scenario's; so for all of the network].
     ///
@@ -326,4 +331,9 @@ fn delays(text: &str) -> Result<(Duration, Duration), String> {
     } else {
         Ok((min, max))
     }
+}
+
+fn warm_up(text: &str) -> Result<f64, String> {
+    let seconds = text.parse().ok().filter(|seconds| (0.0..=1e9).contains(seconds));
+    seconds.ok_or_else(|| format!("'{text}' is no number of seconds, such as 0 or 600"))
 }

@@ -2,6 +2,7 @@
 
 mod args;
 mod bundled;
+mod figures;
 mod input;
 mod live;
 mod lockstep;

@@ -10,102 +10,94 @@ use fleet_files::text::printable;
 use fleet_live::run::{ResourceFigures, Results};
 
 use super::args::Args;
+use super::figures::{Figures, Group};
 use super::rollout::RolloutSummary;
 use super::traffic::TrafficSummary;
 
-pub(crate) fn print(
-    args: &Args,
-    summary: &Summary,
-    results: &Results,
-    resources: &[ResourceFigures],
-    rollout: Option<&RolloutSummary>,
-    traffic: &TrafficSummary,
-) -> io::Result<()> {
-    let mut out = io::stdout().lock();
-    let printed = if args.json {
-        json(summary, results, resources, rollout, traffic)
-            .map_err(io::Error::from)
-            .and_then(|json| writeln!(out, "{}", printable(&json)))
-    } else if args.quiet {
-        Ok(())
-    } else {
-        write!(
-            out,
-            "{}",
-            printable(&text(summary, results, resources, rollout, traffic))
+/// All that the summary of a run has.
+pub(super) struct Output<'a> {
+    pub(super) summary: &'a Summary,
+    pub(super) figures: Figures,
+    pub(super) results: Results,
+    pub(super) resources: Vec<ResourceFigures>,
+    pub(super) rollout: Option<RolloutSummary>,
+    pub(super) traffic: TrafficSummary,
+}
+
+impl Output<'_> {
+    pub(super) fn print(&self, args: &Args) -> io::Result<()> {
+        let mut out = io::stdout().lock();
+        let printed = if args.json {
+            writeln!(out, "{}", printable(&self.json()?))
+        } else if args.quiet {
+            Ok(())
+        } else {
+            write!(out, "{}", printable(&self.text()))
+        };
+        match printed {
+            // Whoever reads our output may stop reading.
+            Err(error) if error.kind() == io::ErrorKind::BrokenPipe => Ok(()),
+            other => other,
+        }
+    }
+
+    pub(super) fn json(&self) -> serde_json::Result<String> {
+        #[derive(serde::Serialize)]
+        struct Json<'a> {
+            #[serde(flatten)]
+            summary: &'a Summary,
+            #[serde(flatten)]
+            figures: &'a Figures,
+            ran_empty: usize,
+            out_of_range: usize,
+            #[serde(skip_serializing_if = "<[_]>::is_empty")]
+            resources: &'a [ResourceFigures],
+            #[serde(skip_serializing_if = "Option::is_none")]
+            rollout: Option<&'a RolloutSummary>,
+            #[serde(flatten)]
+            traffic: &'a TrafficSummary,
+        }
+
+        serde_json::to_string_pretty(&Json {
+            summary: self.summary,
+            figures: &self.figures,
+            ran_empty: self.results.ran_empty.unwrap_or(0),
+            out_of_range: self.results.out_of_range,
+            resources: &self.resources,
+            rollout: self.rollout.as_ref(),
+            traffic: &self.traffic,
+        })
+    }
+
+    fn text(&self) -> String {
+        let (summary, settings) = (self.summary, &self.summary.settings);
+        let mut groups = self.results.rows();
+        // Messages and computing time stay last.
+        let effort = groups.pop();
+        groups.extend(ResourceFigures::groups(&self.resources));
+        groups.extend(self.rollout.as_ref().map(RolloutSummary::group));
+        groups.extend(effort);
+        self.traffic.add_rows(&mut groups);
+        self.figures.lead(&mut groups);
+        let pattern = match settings.pattern.as_str() {
+            "none" => String::new(),
+            pattern => format!("{pattern} pattern\n"),
+        };
+        format!(
+            "{}, seed {}: {} robots, {} simulated in {:.2} s\n{pattern}{} strategy, {}, {}, {} objective\n{}\n{}",
+            summary.scenario,
+            summary.seed,
+            summary.robots,
+            clock(summary.duration),
+            summary.wall,
+            settings.strategy,
+            settings.algorithm,
+            settings.priority,
+            settings.objective,
+            table(&groups).trim_fmt(),
+            String::from_iter(self.figures.unfinished_by_cause.iter().map(Group::line)),
         )
-    };
-    match printed {
-        // Whoever reads our output may stop reading.
-        Err(error) if error.kind() == io::ErrorKind::BrokenPipe => Ok(()),
-        other => other,
     }
-}
-
-pub(super) fn json(
-    summary: &Summary,
-    results: &Results,
-    resources: &[ResourceFigures],
-    rollout: Option<&RolloutSummary>,
-    traffic: &TrafficSummary,
-) -> serde_json::Result<String> {
-    #[derive(serde::Serialize)]
-    struct Json<'a> {
-        #[serde(flatten)]
-        summary: &'a Summary,
-        ran_empty: usize,
-        out_of_range: usize,
-        #[serde(skip_serializing_if = "<[_]>::is_empty")]
-        resources: &'a [ResourceFigures],
-        #[serde(skip_serializing_if = "Option::is_none")]
-        rollout: Option<&'a RolloutSummary>,
-        #[serde(flatten)]
-        traffic: &'a TrafficSummary,
-    }
-
-    serde_json::to_string_pretty(&Json {
-        summary,
-        ran_empty: results.ran_empty.unwrap_or(0),
-        out_of_range: results.out_of_range,
-        resources,
-        rollout,
-        traffic,
-    })
-}
-
-fn text(
-    summary: &Summary,
-    results: &Results,
-    resources: &[ResourceFigures],
-    rollout: Option<&RolloutSummary>,
-    traffic: &TrafficSummary,
-) -> String {
-    let settings = &summary.settings;
-    let mut groups = results.rows();
-    // Messages and computing time stay last.
-    let effort = groups.pop();
-    groups.extend(ResourceFigures::groups(resources));
-    groups.extend(rollout.map(RolloutSummary::group));
-    groups.extend(effort);
-    traffic.add_rows(&mut groups);
-    let pattern = match settings.pattern.as_str() {
-        "none" => String::new(),
-        pattern => format!("{pattern} pattern\n"),
-    };
-    format!(
-        "{}, seed {}: {} robots, {} simulated in {:.2} s\n{pattern}{} strategy, {}, {}, {} objective\n{}\n{}",
-        summary.scenario,
-        summary.seed,
-        summary.robots,
-        clock(summary.duration),
-        summary.wall,
-        settings.strategy,
-        settings.algorithm,
-        settings.priority,
-        settings.objective,
-        table(&groups).trim_fmt(),
-        traffic.causes(),
-    )
 }
 
 /// One row a group, with a line for each of its facts.

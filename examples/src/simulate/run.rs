@@ -14,8 +14,9 @@ use fleet_core::{Point, Time, UtcTime};
 use fleet_site::events::Map;
 
 use super::args::Args;
+use super::figures::{Figures, Group, RobotTime, Unfinished, Wait, Waits};
 use super::input::Input;
-use super::output;
+use super::output::Output;
 use super::rollout::RolloutSummary;
 use super::traffic::TrafficSummary;
 use super::watch::{StatusBar, Watcher};
@@ -64,6 +65,7 @@ pub(super) struct Run {
     pub(super) sim: Sim,
     pub(super) watcher: Watcher,
     pub(super) until: Option<Duration>,
+    warm_up: Option<f64>,
     updates: Option<Updates>,
     /// Only for a report.
     rooms: Option<Rooms>,
@@ -98,7 +100,11 @@ impl Run {
         sim = input.control.start(sim)?;
         let rooms = (!args.no_report).then(|| rooms(input, &operations));
         let updates = operations.start(scenario, &mut sim)?;
-        let mut watcher = Watcher::new(recorder, args.trace.as_deref())?;
+        let mut watcher = Watcher::new(
+            recorder,
+            Waits::new(input, !args.no_report),
+            args.trace.as_deref(),
+        )?;
         if let Some(folder) = &args.events {
             watcher.log_events(folder, input, &mut sim)?;
         }
@@ -106,6 +112,7 @@ impl Run {
             sim,
             watcher,
             until,
+            warm_up: args.warm_up,
             last_planned: last_planned(scenario).max(last_blocker.unwrap_or_default()),
             progress: StatusBar::new(show, scenario, until),
             updates,
@@ -173,17 +180,8 @@ impl Run {
         input: &Input,
         choices: &Choices,
     ) -> Result<ExitCode, Failure> {
-        let (summary, recorder) = (self.summary(input, choices), &self.watcher.recorder);
-        let rollout = self.updates.as_ref().map(RolloutSummary::new);
-        let traffic = self.traffic(input);
-        output::print(
-            args,
-            &summary,
-            &run::results(&summary, recorder, &self.sim),
-            &recorder.log.resource_figures(summary.duration),
-            rollout.as_ref(),
-            &traffic,
-        )?;
+        let summary = self.summary(input, choices);
+        self.output(input, &summary).print(args)?;
         if self.interrupted {
             let tasks = &summary.tasks;
             errln!(
@@ -226,15 +224,46 @@ impl Run {
         )
     }
 
-    pub(super) fn json(&self, input: &Input, summary: &Summary) -> serde_json::Result<String> {
+    pub(super) fn figures(&self, input: &Input) -> Figures {
+        let (log, waits, now) = (
+            &self.watcher.recorder.log,
+            &self.watcher.waits,
+            self.sim.now().as_secs_f64(),
+        );
+        // The hour in which the run has waited for a sign of life is no part of its rate.
+        let last_work = self
+            .watcher
+            .recorder
+            .still_since()
+            .filter(|_| self.stands_still());
+        let mut throughput = log.throughput(self.warm_up, last_work.map_or(now, |at| at.as_secs_f64()));
+        // Into a pool, orders come as fast as the fleet does them.
+        throughput
+            .offered_per_hour
+            .take_if(|_| input.scenario.reveal != Reveal::Timed);
+        Figures {
+            throughput,
+            lateness: log.lateness(now),
+            robot_time: RobotTime::of(&self.sim, waits),
+            waits: Wait::all(waits, input),
+            unfinished_by_cause: Group::all(Unfinished::all(&input.scenario, input.site.as_ref(), &self.sim)),
+        }
+    }
+
+    fn output<'a>(&self, input: &Input, summary: &'a Summary) -> Output<'a> {
         let recorder = &self.watcher.recorder;
-        output::json(
+        Output {
             summary,
-            &run::results(summary, recorder, &self.sim),
-            &recorder.log.resource_figures(summary.duration),
-            self.updates.as_ref().map(RolloutSummary::new).as_ref(),
-            &self.traffic(input),
-        )
+            figures: self.figures(input),
+            results: run::results(summary, recorder, &self.sim),
+            resources: recorder.log.resource_figures(summary.duration),
+            rollout: self.updates.as_ref().map(RolloutSummary::new),
+            traffic: self.traffic(input),
+        }
+    }
+
+    pub(super) fn json(&self, input: &Input, summary: &Summary) -> serde_json::Result<String> {
+        self.output(input, summary).json()
     }
 
     pub(super) fn page(&self, input: &Input, summary: &Summary) -> Page {
@@ -242,13 +271,17 @@ impl Run {
         let mut report = run::report(&input.scenario, recorder, &self.sim, summary);
         let traffic = self.traffic(input);
         traffic.add_to(&mut report);
+        let (figures, mut rooms) = (self.figures(input), self.rooms.clone().unwrap_or_default());
+        figures.lead(&mut report.summary);
+        report.summary.extend(figures.unfinished());
+        self.watcher.waits.add_to(&mut rooms, input);
         if let Some(site) = site {
             // The floor of the scenario does not tell keep-out areas from walls.
             report.map = Some(MapPicture::of_site(site.map()).0);
         }
         Page {
             report,
-            rooms: self.rooms.clone().unwrap_or_default(),
+            rooms,
             waits: traffic.places().to_vec(),
             resources: recorder.log.resource_story(),
             corner: input.corner,

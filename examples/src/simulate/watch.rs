@@ -5,6 +5,7 @@ use std::io::{self, BufWriter};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
+use super::figures::Waits;
 use super::input::Input;
 use crate::events::{Options, SimulatedLog};
 use crate::run::{Recorder, Trace, clock};
@@ -16,6 +17,7 @@ use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 /// The recorder and, if asked for, a trace.
 pub(crate) struct Watcher {
     pub(crate) recorder: Recorder,
+    pub(crate) waits: Waits,
     /// Checks after each step, beyond those of the recorder.
     pub(crate) promises: Option<Invariants>,
     events: Option<SimulatedLog>,
@@ -23,7 +25,7 @@ pub(crate) struct Watcher {
 }
 
 impl Watcher {
-    pub(crate) fn new(recorder: Recorder, trace: Option<&Path>) -> Result<Self, String> {
+    pub(crate) fn new(recorder: Recorder, waits: Waits, trace: Option<&Path>) -> Result<Self, String> {
         let create = |path: &Path| File::create(path).map_err(|error| unwritable(path, &error));
         let trace = match trace {
             Some(path) => Some((Trace::new(BufWriter::new(create(path)?)), path.to_owned())),
@@ -31,6 +33,7 @@ impl Watcher {
         };
         Ok(Watcher {
             recorder,
+            waits,
             promises: None,
             events: None,
             trace,
@@ -54,6 +57,7 @@ impl Watcher {
     }
 
     pub(crate) fn after_step(&mut self, sim: &mut Sim) -> Result<(), String> {
+        self.waits.after_step(sim);
         self.promises.iter_mut().for_each(|promises| promises.look(sim));
         self.events
             .as_mut()
@@ -67,6 +71,7 @@ impl Watcher {
     /// If any of the trace could not be written.
     pub(crate) fn finish(&mut self, sim: &mut Sim) -> Result<(), String> {
         self.recorder.finish(sim.now());
+        self.waits.look(sim);
         self.events
             .take()
             .map_or(Ok(()), |log| log.close(sim))
@@ -89,6 +94,7 @@ fn unwritable(path: &Path, error: &io::Error) -> String {
 impl Observer for Watcher {
     fn observe(&mut self, now: Time, happening: &Happening<'_>) {
         self.recorder.observe(now, happening);
+        self.waits.observe(happening);
         if let Some(promises) = &mut self.promises {
             promises.observe(now, happening);
         }

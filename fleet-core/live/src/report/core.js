@@ -68,9 +68,24 @@ function placeOf(robot, t) {
   return [x + share * (next[1] - x), y + share * (next[2] - y)];
 }
 
+// Only a simulation knows when robots wait. A wait is [from, to, cause].
+if (data.waiting) STATES.waiting = "Waiting";
+robots.forEach((robot, index) => { robot.waits = data.waiting?.robots[index] ?? []; });
+
+// The entry of a list of [from, to, ...] that lasts at `t`.
+function during(list, t) {
+  const entry = list[lastAt(list, t, first)];
+  return entry && t < entry[1] ? entry : null;
+}
+
 function stateOf(robot, t) {
-  const entry = robot.states[lastAt(robot.states, t, first)];
-  return entry && t < entry[1] ? entry[2] : "idle";
+  const state = during(robot.states, t)?.[2] ?? "idle";
+  return state !== "cut_off" && during(robot.waits, t) ? "waiting" : state;
+}
+
+function stateText(robot, t) {
+  const state = stateOf(robot, t);
+  return state === "waiting" ? `Waiting (${data.waiting.causes[during(robot.waits, t)[2]]})` : STATES[state];
 }
 
 function batteryOf(robot, t) {

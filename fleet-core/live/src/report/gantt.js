@@ -130,6 +130,12 @@ function drawRow(context, robot, y) {
     context.globalAlpha = 1;
   }
   for (const bar of inSight(robot.bars, barStart, (entry) => entry[2])) drawBar(context, bar, y, high);
+  context.fillStyle = colours.waiting;
+  const inset = Math.round(high * 0.34);
+  for (const [from, to] of inSight(robot.waits, first, (entry) => entry[1])) {
+    // True to scale: short waits that were a pixel wide each would fill the row.
+    context.fillRect(ganttX(from), y + inset, ganttX(to) - ganttX(from), high - 2 * inset);
+  }
 }
 
 function drawBar(context, [index, from, to, kind, outcome], y, high) {
@@ -191,14 +197,13 @@ function ganttTip(x, y) {
   const hit = ganttHit(x, y);
   ganttCanvas.style.cursor = hit.bar || hit.robot !== undefined || hit.axis ? "pointer" : "";
   if (hit.robot !== undefined) return robotName(hit.robot);
-  if (hit.bar) {
+  if (hit.bar && !during(robots[hit.row].waits, hit.t)) {
     const [index, from, to, kind, outcome] = hit.bar;
     const ended = outcome === "done" ? "" : `, ${outcome}`;
     return `${taskName(index)}\n${kind === "work" ? "Work" : "Travel"} ${clock(from)} to ${clock(to)}${ended}\n${capital(tasks[index].priority)} priority`;
   }
   if (hit.row === undefined) return null;
-  const state = stateOf(robots[hit.row], hit.t);
-  return `${robotName(hit.row)} at ${clock(hit.t)}\n${STATES[state]}`;
+  return `${robotName(hit.row)} at ${clock(hit.t)}\n${stateText(robots[hit.row], hit.t)}`;
 }
 
 function showRow(index) {
@@ -214,6 +219,7 @@ function startGantt() {
     ["normal", "thin", "On the way"], ["charging", "thin", "Charging"], ["broken", "hatch", "Out of order"],
     ["cut_off", "hatch", "Cut off"], ["accent", "line", "Moment shown"],
   ];
+  if (data.waiting) more.splice(1, 0, ["waiting", "thin", "Waiting"]);
   for (const item of more) $("gantt-legend").append(legendItem(...item));
   ganttCanvas.setAttribute("aria-label", `Gantt chart of ${plural(robots.length, "robot")} and ${plural(tasks.length, "task")} over ${span(duration)}. The table of tasks has the same times.`);
   sizeGantt();

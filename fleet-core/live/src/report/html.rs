@@ -11,8 +11,10 @@ use super::data::{Fact, MessageRow, Report, SummaryGroup};
 use super::json::Embedded;
 use crate::assets::{SHARED_SCRIPT, SHARED_STYLE};
 
-/// The title of the group about messages and computing time. The page shows it last, and the first other group above the map.
+/// The title of the group about messages and computing time. The page shows it last.
 pub(crate) const EFFORT: &str = "Effort";
+/// The title of the last group above the map. Without it, only the first group is there.
+pub(crate) const TASKS: &str = "Tasks";
 
 const PAGE: &str = include_str!("page.html");
 const SCRIPT: &[&str] = &[
@@ -127,13 +129,14 @@ fn emit(out: &mut impl Write, content: &Content<'_>) -> io::Result<()> {
 fn fill(out: &mut impl Write, place: &str, content: &Content<'_>) -> io::Result<()> {
     let report = content.report;
     let work = report.summary.iter().filter(|group| group.title != EFFORT);
+    let lead = 1 + work.clone().position(|group| group.title == TASKS).unwrap_or(0);
     match place {
         "title" => text(out, &report.title),
         "subtitle" => text(out, &report.subtitle),
         "style" => out.write_all(SHARED_STYLE.as_bytes()),
         "facts" => rows(out, &report.facts),
-        "lead" => work.take(1).try_for_each(|group| card(out, group)),
-        "results" => work.skip(1).try_for_each(|group| card(out, group)),
+        "lead" => work.take(lead).try_for_each(|group| card(out, group)),
+        "results" => work.skip(lead).try_for_each(|group| card(out, group)),
         "effort" => (report.summary.iter())
             .filter(|group| group.title == EFFORT)
             .try_for_each(|group| card(out, group)),

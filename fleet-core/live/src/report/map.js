@@ -159,7 +159,7 @@ function mapTip(px, py) {
   if (!hit) return waitTip(px, py);
   if (hit.kind === "task") return `${taskName(hit.index)}\n${capital(tasks[hit.index].priority)} priority, ${statusOf(hit.index, shown.t)}`;
   const bar = barOf(robots[hit.index], shown.t);
-  return `${robotName(hit.index)}\n${STATES[stateOf(robots[hit.index], shown.t)]}${bar ? `: ${taskName(bar[0])}` : ""}`;
+  return `${robotName(hit.index)}\n${stateText(robots[hit.index], shown.t)}${bar ? `: ${taskName(bar[0])}` : ""}`;
 }
 
 function startMap() {

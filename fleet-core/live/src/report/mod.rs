@@ -29,7 +29,7 @@ mod thin;
 
 pub use crate::picture::MapPicture;
 pub use data::*;
-pub(crate) use html::{EFFORT, write_of_site};
+pub(crate) use html::{EFFORT, TASKS, write_of_site};
 pub use html::{grouped, render, write, write_with};
 pub use moved::{write_at, write_with_rooms, write_with_waits};
 pub use rooms::Rooms;

@@ -81,6 +81,9 @@ pub fn write_with_rooms(
         };
         site.get_or_insert_with(|| json!({}))["waits"] = waits.iter().map(wait).collect();
     }
+    if let Some(waiting) = rooms.waits_to_json() {
+        site.get_or_insert_with(|| json!({}))["waiting"] = waiting;
+    }
     if let Some(rooms) = rooms.to_json(corner) {
         site.get_or_insert_with(|| json!({}))["rooms"] = rooms;
     }

@@ -157,7 +157,7 @@ function robotPanel(index) {
   robotLive = () => {
     const bar = barOf(robot, shown.t);
     const battery = batteryOf(robot, shown.t);
-    live.state.textContent = STATES[stateOf(robot, shown.t)];
+    live.state.textContent = stateText(robot, shown.t);
     live.battery.textContent = battery === null ? "–" : `${Math.round(battery * 100)} %`;
     const current = bar ? String(bar[0]) : "";
     if (live.task.dataset.task === current) return;

@@ -1,4 +1,4 @@
-//! The size of each robot in a run, and the room that it held over time.
+//! The size of each robot in a run, the room that it held over time, and when it waited.
 
 use std::collections::BTreeMap;
 
@@ -22,6 +22,7 @@ pub struct Rooms {
     /// When the floor is next looked at, in seconds.
     next: f64,
     points: usize,
+    causes: Vec<String>,
 }
 
 #[derive(Clone, Debug)]
@@ -30,6 +31,8 @@ struct Track {
     radius: Option<f64>,
     /// Each change, with its time. A robot without floor has an empty room.
     changes: Vec<(f64, Room)>,
+    /// From when to when it waited, and the number of the cause.
+    waits: Vec<(f64, f64, usize)>,
 }
 
 impl Rooms {
@@ -40,6 +43,7 @@ impl Rooms {
             robot,
             radius,
             changes: Vec::new(),
+            waits: Vec::new(),
         };
         Rooms {
             robots: robots.into_iter().map(track).collect(),
@@ -68,6 +72,26 @@ impl Rooms {
                 track.changes.push((now, room));
             }
         }
+    }
+
+    /// Makes the report show when robots waited. Each robot has a list in the order of time: the seconds at which a wait
+    /// began and ended, and the index of its words in `causes`.
+    pub fn set_waits(
+        &mut self,
+        causes: Vec<String>,
+        waits: impl IntoIterator<Item = Vec<(f64, f64, usize)>>,
+    ) {
+        self.causes = causes;
+        for (track, waits) in self.robots.iter_mut().zip(waits) {
+            track.waits = waits;
+        }
+    }
+
+    /// The data of the page. `None` if no robot has waited.
+    pub(super) fn waits_to_json(&self) -> Option<Value> {
+        let waits = self.robots.iter().map(|track| &track.waits);
+        let has_any = waits.clone().any(|waits| !waits.is_empty());
+        has_any.then(|| json!({ "causes": self.causes, "robots": Vec::from_iter(waits) }))
     }
 
     const fn is_full(&self) -> bool {

@@ -9,6 +9,7 @@ mod logged;
 mod resources;
 mod results;
 mod rows;
+mod service;
 mod story;
 
 pub use figures::{Class, Compute, Messages, Spread, Tasks};
@@ -17,3 +18,4 @@ pub use logged::{report_of_history, tell_history, write_history};
 pub use resources::ResourceFigures;
 pub use results::Results;
 pub use rows::clock;
+pub use service::{Lateness, Throughput};

@@ -2,7 +2,7 @@
 
 use super::figures::{Class, Spread};
 use super::results::Results;
-use crate::report::{EFFORT, Fact, SummaryGroup, grouped};
+use crate::report::{EFFORT, Fact, SummaryGroup, TASKS, grouped};
 
 impl Results {
     /// Returns the results in groups of label and value, the most important first.
@@ -49,7 +49,7 @@ fn tasks(results: &Results) -> SummaryGroup {
     }
     let broken = results.broken.as_deref().unwrap_or("none");
     rows.push(Fact::new("promises broken", broken));
-    group("Tasks", rows)
+    group(TASKS, rows)
 }
 
 fn time(results: &Results) -> SummaryGroup {
@@ -97,8 +97,8 @@ fn robots(results: &Results) -> SummaryGroup {
     group(
         "Robots",
         [
-            Fact::new("in use, mean", share(used.mean)),
-            Fact::new("in use, range", between(used)),
+            Fact::new("with a task, mean", share(used.mean)),
+            Fact::new("with a task, range", between(used)),
             Fact::new("tasks each, mean", format!("{:.1}", each.mean)),
             Fact::new("tasks each, range", format!("{:.0} to {:.0}", each.min, each.max)),
             Fact::new("travel", format!("{:.2} km", results.travel / 1e3)),

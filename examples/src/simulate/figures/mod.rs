@@ -1,0 +1,79 @@
+//! The figures for a person who plans a site: how much the fleet gets done, and where its time goes.
+
+mod buckets;
+mod cause;
+mod jams;
+mod passages;
+mod rows;
+mod unfinished;
+mod waits;
+
+use fleet_core::sim::Sim;
+use fleet_live::run::{Lateness, Throughput};
+use serde::Serialize;
+
+pub(super) use self::unfinished::{Group, Unfinished};
+pub(super) use self::waits::Waits;
+use super::input::Input;
+
+/// The keys that these figures add to the summary.
+#[derive(Clone, Serialize)]
+pub(crate) struct Figures {
+    pub(crate) throughput: Throughput,
+    pub(crate) lateness: Vec<Lateness>,
+    pub(crate) robot_time: RobotTime,
+    /// The costliest first.
+    pub(crate) waits: Vec<Wait>,
+    pub(crate) unfinished_by_cause: Vec<Group>,
+}
+
+/// The seconds of all robots together.
+#[derive(Clone, Copy, Default, Serialize)]
+pub(crate) struct RobotTime {
+    pub(crate) work: f64,
+    pub(crate) driving: f64,
+    pub(crate) braking_and_turning: f64,
+    pub(crate) waiting: f64,
+    pub(crate) charging: f64,
+    pub(crate) idle: f64,
+    pub(crate) broken: f64,
+}
+
+/// The seconds that robots have waited for one place.
+#[derive(Clone, Serialize)]
+pub(crate) struct Wait {
+    pub(crate) place: String,
+    pub(crate) kind: &'static str,
+    pub(crate) seconds: f64,
+}
+
+impl RobotTime {
+    pub(super) fn of(sim: &Sim, waits: &Waits) -> Self {
+        let mut sum = RobotTime::default();
+        for time in sim.bodies().map(|body| body.time) {
+            sum.work += time.work;
+            sum.driving += time.driving;
+            sum.braking_and_turning += time.braking_and_turning;
+            sum.waiting += time.waiting;
+            sum.charging += time.charging;
+            sum.idle += time.idle;
+            sum.broken += time.broken;
+        }
+        sum.waiting += waits.without_charger();
+        sum.idle = (sum.idle - waits.without_charger()).max(0.0);
+        sum
+    }
+}
+
+impl Wait {
+    /// The waits of a run, the costliest first.
+    pub(super) fn all(waits: &Waits, input: &Input) -> Vec<Wait> {
+        let mut all = Vec::new();
+        for (cause, &seconds) in waits.seconds() {
+            let (kind, place) = cause.describe(input);
+            all.push(Wait { place, kind, seconds });
+        }
+        all.sort_by(|a, b| b.seconds.total_cmp(&a.seconds));
+        all
+    }
+}
