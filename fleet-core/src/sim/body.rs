@@ -409,7 +409,7 @@ impl Body {
         let (Command::SetOut(to), now) = (self.command, self.settled) else {
             return;
         };
-        let arrival = match travel.path(self.place, to) {
+        let arrival = match travel.path_facing(self.place, self.heading, to) {
             Some(path) if self.plan(&path) => Some(self.until),
             Some(path) => {
                 self.route = timed(&path, now, self.speed);

@@ -47,6 +47,12 @@ pub trait Travel {
     /// from point to point. Returns `None` if there is no way, or if only its length is known, as in a [`Matrix`].
     fn path(&mut self, from: Place, to: Place) -> Option<Vec<Point>>;
 
+    /// Like [`path`](Self::path), for a simulated body that faces `heading` and needs time to turn. The way must need
+    /// the same [resources](crate::resource) as that of `path`, which is the default.
+    fn path_facing(&mut self, from: Place, _heading: f64, to: Place) -> Option<Vec<Point>> {
+        self.path(from, to)
+    }
+
     /// Returns the way as one [path](Self::path) for each level, with a ride in a lift between two of them. Maps with
     /// levels implement this, so that robots find the [resources](crate::resource) on such a way.
     fn paths(&mut self, from: Place, to: Place) -> Option<Vec<Vec<Point>>> {
