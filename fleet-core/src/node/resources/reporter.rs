@@ -60,7 +60,8 @@ impl Reporter {
         let waits_since = requests.get(&Purpose::Way).and_then(Claim::waits_since);
         let asks_anew = waits_since.is_some_and(|since| since > self.told_at);
         let is_due = self.next.is_some_and(|next| next <= now || asks_anew);
-        if self.has_pose.is_none() && !is_due {
+        let is_unsure = self.has_pose.is_none_or(|has_pose| has_pose && self.is_unplaced);
+        if is_unsure && !is_due {
             return;
         }
         let position = self.position(robot, requests, cx);
