@@ -2,6 +2,7 @@
 
 mod energy;
 mod events;
+mod figures;
 mod live;
 mod lockstep;
 mod operations;

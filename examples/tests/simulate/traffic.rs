@@ -36,18 +36,18 @@ fn on_the_loop(test: &str, keys: &str) -> PathBuf {
     folder
 }
 
-fn simulate(folder: &Path, arguments: &str) -> Ended {
+pub(super) fn simulate(folder: &Path, arguments: &str) -> Ended {
     run("simulate", folder, &arguments.split(' ').collect::<Vec<_>>())
 }
 
-fn summary(folder: &Path, arguments: &str) -> Value {
+pub(super) fn summary(folder: &Path, arguments: &str) -> Value {
     let ended = simulate(folder, &format!("{arguments} --json"));
     assert_eq!(ended.code, Some(0), "{ended:?}");
     serde_json::from_str(&ended.out).expect("JSON")
 }
 
 /// The data in the report of the last run.
-fn report(folder: &Path) -> Value {
+pub(super) fn report(folder: &Path) -> Value {
     let page = fs::read_to_string(folder.join("fleet-report.html")).expect("a report");
     let (_, data) = page.split_once(r#"id="data">"#).expect("its data");
     serde_json::from_str(data.split_once("</script>").expect("their end").0).expect("JSON")

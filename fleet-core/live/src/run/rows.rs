@@ -97,8 +97,8 @@ fn robots(results: &Results) -> SummaryGroup {
     group(
         "Robots",
         [
-            Fact::new("with a task, mean", share(used.mean)),
-            Fact::new("with a task, range", between(used)),
+            Fact::new("assigned, mean", share(used.mean)),
+            Fact::new("assigned, range", between(used)),
             Fact::new("tasks each, mean", format!("{:.1}", each.mean)),
             Fact::new("tasks each, range", format!("{:.0} to {:.0}", each.min, each.max)),
             Fact::new("travel", format!("{:.2} km", results.travel / 1e3)),
