@@ -1,10 +1,12 @@
 //! A floor, where the robots begin, and each robot's list of goals.
 
+use std::path::Path;
 use std::time::Duration;
 
 use fleet_core::movement::Roadmap;
 use fleet_core::travel::{GridMap, GridTravel, RoadMap, RoadMapSpec, RoadTravel};
 use fleet_core::{Invalid, Point, Travel};
+use fleet_maps::{QuickWays, SiteMap};
 use rand::RngExt;
 
 use crate::lockstep::Problem;
@@ -31,7 +33,7 @@ pub struct Course {
 #[derive(Clone, Debug)]
 enum Floor {
     Grid(GridMap),
-    Roads(RoadMap),
+    Roads(RoadMap, SiteMap),
 }
 
 impl Course {
@@ -80,7 +82,7 @@ impl Course {
         Ok(Course {
             name: "plant".into(),
             roadmap: Roadmap::of_roads(&roads, RADIUS).map_err(wrong)?,
-            floor: Floor::Roads(RoadMap::new(roads).map_err(wrong)?),
+            floor: Floor::Roads(RoadMap::new(roads.clone()).map_err(wrong)?, site_map(&roads)?),
             starts,
             goals: goals.collect(),
             service: Duration::from_secs(5),
@@ -107,12 +109,25 @@ impl Course {
         self.goals[(number * self.robots() + robot) % self.goals.len()]
     }
 
+    /// The ways of bodies without traffic control.
+    pub(super) fn quick_ways(&self) -> QuickWays {
+        match &self.floor {
+            Floor::Grid(grid) => QuickWays::of_grid(self.travel(), grid),
+            Floor::Roads(_, map) => QuickWays::new(self.travel(), map),
+        }
+    }
+
     pub(super) fn travel(&self) -> Box<dyn Travel> {
         match &self.floor {
             Floor::Grid(grid) => Box::new(GridTravel::new(grid.clone())),
-            Floor::Roads(roads) => Box::new(RoadTravel::new(roads.clone())),
+            Floor::Roads(roads, _) => Box::new(RoadTravel::new(roads.clone())),
         }
     }
+}
+
+fn site_map(roads: &RoadMapSpec) -> Result<SiteMap, String> {
+    let file = |_: &Path| serde_json::to_vec(roads).map_err(|error| error.to_string());
+    SiteMap::read(Path::new("plant.json"), &file).map_err(|error| error.to_string())
 }
 
 /// Adds a straight lane, and returns its end. It has a vertex at each metre, since bids count from the nearest one.

@@ -98,15 +98,19 @@ impl Comparison {
         seed: u64,
     ) -> Result<Self, Box<dyn Error>> {
         let (rules, end) = (rules(course)?, Time::ZERO + duration);
-        let new = || -> Result<Sim, Box<dyn Error>> {
-            let mut sim = Sim::new(fleet(course, seed)?)?;
+        let new = |setup| -> Result<Sim, Box<dyn Error>> {
+            let mut sim = Sim::new(setup)?;
             model.into_iter().for_each(|model| sim.set_bodies(model));
             Ok(sim)
         };
-        let mut ghosts = new()?;
+        let mut free = fleet(course, seed)?;
+        if let Some((model, robot)) = model.zip(free.robots.first()) {
+            free.travel = Box::new(course.quick_ways().with_dynamics(model.dynamics(), robot.speed()));
+        }
+        let mut ghosts = new(free)?;
         ghosts.count_overlaps(rules.body_radius());
         let ghosts = drive(&mut ghosts, &mut Tally::new(course), course, end)?;
-        let mut grants = new()?.with_movement(rules)?;
+        let mut grants = new(fleet(course, seed)?)?.with_movement(rules)?;
         grants.delay_steps(0.03, Duration::from_millis(300), Duration::from_millis(1300));
         Ok(Comparison {
             ghosts,

@@ -7,7 +7,7 @@ use fleet_core::{Point, Travel};
 
 use super::args::Args;
 use super::bundled::Choice;
-use super::traffic::Control;
+use super::traffic::{Control, with_quick_ways};
 use crate::readers::{self, site};
 use crate::run::Choices;
 use crate::scenario::{Operations, Scenario, Site};
@@ -87,6 +87,14 @@ impl Input {
         match &self.site {
             Some(site) => site.ways(choices.cache_bytes),
             None => choices.travel(&self.scenario.floor),
+        }
+    }
+
+    /// Gives `setup` the ways that bodies drive, unless traffic control leads them.
+    pub(super) fn for_bodies(&self, setup: Setup, operations: &Operations) -> Setup {
+        match self.control.is_on() {
+            true => setup,
+            false => with_quick_ways(setup, &self.scenario.floor, self.site.as_ref(), operations.bodies),
         }
     }
 

@@ -91,7 +91,7 @@ impl Run {
         if input.control.is_on() || last_blocker.is_some() {
             recorder.expect_traffic();
         }
-        let mut sim = Sim::new(setup)?;
+        let mut sim = Sim::new(input.for_bodies(setup, &operations))?;
         if let Some(allocator) = allocator {
             sim = sim.with_allocator(allocator)?;
         }

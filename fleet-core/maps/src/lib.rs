@@ -34,4 +34,4 @@ pub use map::{Location, SiteMap};
 pub use roadmap::{LaneLimits, RoadmapFacts, SiteRoadmap};
 pub use survey::{LevelFacts, Part, Survey};
 pub use track::{Track, TrackAction, TrackEdge, TrackNode, VehicleRules};
-pub use ways::{Leg, MapTravel};
+pub use ways::{Leg, MapTravel, QuickWays};

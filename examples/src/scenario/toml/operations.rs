@@ -20,7 +20,7 @@ pub(crate) struct Operations {
     rollout: Option<UpdateSetup>,
     rescue: Option<std::time::Duration>,
     pub(crate) traffic: Traffic,
-    bodies: Option<BodyModel>,
+    pub(crate) bodies: Option<BodyModel>,
     vehicles: Option<Vehicles>,
     blockers: Vec<Blocker>,
     /// When the last of these comes or goes.

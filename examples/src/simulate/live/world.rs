@@ -51,20 +51,22 @@ impl World {
     pub(super) fn new(input: &Input, choices: &Choices, operations: Operations) -> Result<Self, Failure> {
         let scenario = &input.scenario;
         let setup = |cache_bytes| {
-            input.setup(&Choices {
+            let choices = Choices {
                 cache_bytes,
                 ..choices.clone()
-            })
+            };
+            input.for_bodies(input.setup(&choices), &operations)
         };
         let robots = scenario
             .robots
             .iter()
             .map(|named| (named.robot.id().node(), named.name.clone()));
         let mut sim = input.control.start(Sim::new(setup(choices.cache_bytes))?)?;
+        let routes = setup(Some(ROUTE_CACHE)).travel;
         Ok(World {
             updates: operations.start(&input.scenario, &mut sim)?,
             sim,
-            routes: setup(Some(ROUTE_CACHE)).travel,
+            routes,
             reasons: BTreeMap::new(),
             map: input
                 .site

@@ -1,5 +1,6 @@
 //! Traffic in a run: its control, and the count of overlaps.
 
+mod ghosts;
 mod roadmap;
 mod starts;
 mod summary;
@@ -11,6 +12,7 @@ use fleet_core::sim::{SetupError, Sim};
 use fleet_core::{Invalid, Point};
 use fleet_site::traffic::{TrafficTable, describe};
 
+pub(super) use self::ghosts::with_quick_ways;
 use self::roadmap::nearest;
 pub(super) use self::summary::TrafficSummary;
 use crate::scenario::{Scenario, Site, Traffic};

@@ -28,6 +28,11 @@ impl Graph {
         self.starts.len() - 1
     }
 
+    #[inline]
+    pub(super) fn links_of(&self, vertex: usize) -> &[Link] {
+        &self.links[self.starts[vertex]..self.starts[vertex + 1]]
+    }
+
     /// The length from the nearest of `sources` to every vertex. `improved(vertex, before)` tells of each better way.
     pub(super) fn search(&self, sources: &[Link], mut improved: impl FnMut(u32, u32)) -> Vec<Length> {
         let mut field = vec![NONE; self.vertices()];
@@ -43,7 +48,7 @@ impl Graph {
             if length > field[at] {
                 continue;
             }
-            for &(to, more) in &self.links[self.starts[at]..self.starts[at + 1]] {
+            for &(to, more) in self.links_of(at) {
                 let length = length.saturating_add(more);
                 if length < field[to as usize] {
                     field[to as usize] = length;

@@ -5,10 +5,12 @@ mod corners;
 mod graph;
 mod lanes;
 mod network;
+mod quick;
 mod shifted;
 mod travel;
 
 pub(crate) use network::{Foot, Network};
+pub use quick::QuickWays;
 pub use travel::{Leg, MapTravel};
 
 /// A length in nanometres. Sums of integers are the same from both ends, and on every machine.

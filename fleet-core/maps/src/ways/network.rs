@@ -25,7 +25,7 @@ pub(crate) struct Network {
     /// For each level of cells.
     corners: Vec<Option<Corners>>,
     /// Of all vertices: those of the layout, then the corners.
-    spots: Vec<Spot>,
+    pub(super) spots: Vec<Spot>,
     /// The vertices of the layout, by their points in the plane.
     vertices: BTreeMap<Point, usize>,
     pub(super) forwards: Graph,

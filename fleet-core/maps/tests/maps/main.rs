@@ -9,6 +9,7 @@ mod limits;
 mod marks;
 mod plants;
 mod published;
+mod quick;
 mod reference;
 mod refusals;
 mod roadmaps;
