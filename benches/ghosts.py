@@ -1,7 +1,7 @@
 """One robot drives a drawn tour on each map, with traffic control and as a ghost, with a body that brakes and an ideal one.
 
 It fails if the ghost takes over 1.02 times as long: comparisons with such ghosts would flatter traffic control.
-The time counts from the first stop, because traffic control moves the start onto its roadmap.
+Only legs count that both drive: traffic control moves the start, and stops short of a place that is close to a wall.
 """
 
 import argparse
@@ -10,20 +10,23 @@ import re
 import subprocess
 import sys
 import tempfile
+from itertools import pairwise
 from pathlib import Path
 
 MOST = 1.02
 BODIES = {"braking": "bodies = {}\n", "ideal": ""}
 ENDINGS = {".map", ".yaml", ".geojson", ".json", ".xml", ".toml"}
-WORK = re.compile(r"^([\d.]+)s Body .* doing: Working", re.MULTILINE)
+WORK = re.compile(r"^([\d.]+)s Body .* Point\(\((\S+), (\S+)\)\).* doing: Working", re.MULTILINE)
+# The coordinates of both ends, and the seconds.
+Legs = list[tuple[list[float], float]]
 
 
 class RefusedError(Exception):
     """The file is no map, or none for traffic control."""
 
 
-def seconds(simulate: Path, scenario: str, option: str) -> float | None:
-    """Returns the time from the first stop to the last, if the robot gets there."""
+def legs(simulate: Path, scenario: str, option: str) -> Legs:
+    """Returns the legs from stop to stop, or none if the robot does not finish."""
     with tempfile.TemporaryDirectory() as folder:
         Path(folder, "tour.toml").write_text(scenario, encoding="utf-8")
         command = [str(simulate), "tour.toml", option, "--json", "--quiet", "--no-report", "--trace", "trace"]
@@ -33,8 +36,9 @@ def seconds(simulate: Path, scenario: str, option: str) -> float | None:
         if not run.stdout:
             sys.exit(run.stderr)
         summary = json.loads(run.stdout)
-        first = WORK.search(Path(folder, "trace").read_text(encoding="utf-8"))
-    return float(summary["makespan"]) - float(first[1]) if first and summary["tasks"]["done"] else None
+        lines = WORK.findall(Path(folder, "trace").read_text(encoding="utf-8"))
+    stops = [[round(float(number), 3) for number in line] for line in dict.fromkeys(lines)]
+    return [(a[1:] + b[1:], b[0] - a[0]) for a, b in pairwise(stops)] if summary["tasks"]["done"] else []
 
 
 def ratios(args: argparse.Namespace, file: Path, bodies: str) -> list[float]:
@@ -43,8 +47,11 @@ def ratios(args: argparse.Namespace, file: Path, bodies: str) -> list[float]:
     for seed in args.seeds:
         scenario = f"map = {json.dumps(str(file.resolve()))}\nseed = {seed}\n{bodies}robots = [{{}}]\n"
         scenario += f"tasks = [{{ count = 1, kind = 'errands', stops = {args.stops}, service = 0.1 }}]\n"
-        if led := seconds(args.simulate.resolve(), scenario, "--traffic"):
-            found.append((seconds(args.simulate.resolve(), scenario, "--no-traffic") or float("inf")) / led)
+        led, ghost = (legs(args.simulate.resolve(), scenario, option) for option in ("--traffic", "--no-traffic"))
+        if led and not ghost:
+            sys.exit(f"only the ghost does not finish:\n{scenario}")
+        if both := [(a[1], b[1]) for a, b in zip(ghost, led, strict=False) if a[0] == b[0]]:
+            found.append(sum(seconds for seconds, _ in both) / sum(seconds for _, seconds in both))
     return found
 
 
@@ -53,7 +60,7 @@ def main() -> None:
     parser.add_argument("simulate", type=Path, help="the program")
     parser.add_argument("maps", type=Path, nargs="+", help="maps, or folders in which to look for them")
     parser.add_argument("--seeds", type=int, nargs="+", default=[0, 1], help="one tour for each (default: 0 1)")
-    parser.add_argument("--stops", type=int, default=12, help="of a tour (default: 12)")
+    parser.add_argument("--stops", type=int, default=20, help="of a tour (default: 20)")
     args = parser.parse_args()
     if missing := [path for path in [args.simulate, *args.maps] if not path.exists()]:
         parser.error(f"there is no {missing[0]}")
@@ -68,7 +75,7 @@ def main() -> None:
                 print(f"left out: {file}: {refusal}")
             continue
         if not all(found.values()):
-            print(f"left out: {file}: traffic control finishes no tour")
+            print(f"left out: {file}: traffic control drives no leg of the tours")
             continue
         print(*(f"{name} {max(tours):.3f}" for name, tours in found.items()), file, sep="  ", flush=True)
         worst.append(max(max(tours) for tours in found.values()))

@@ -4,7 +4,7 @@
 //! bends each. So bends are then dropped or joined, as long as that saves time.
 
 use std::cmp::Reverse;
-use std::collections::BinaryHeap;
+use std::collections::{BTreeMap, BinaryHeap};
 use std::iter::successors;
 
 use fleet_core::Point;
@@ -18,6 +18,9 @@ use crate::ways::length;
 
 /// The most bends that one replaces in a step.
 const JOINED: usize = 4;
+/// A search gives up after this many lines, as across a large scan. The map's own way is then straightened.
+const LINES: usize = 100_000;
+const REACHED: usize = usize::MAX;
 
 /// Returns the quickest way that it finds. `origin` is that of `grid`, in the fleet's plane.
 pub(super) fn cross(trip: &Trip, links: &Links<'_>, grid: &Grid, origin: Point) -> Option<Vec<Point>> {
@@ -30,7 +33,7 @@ pub(super) fn cross(trip: &Trip, links: &Links<'_>, grid: &Grid, origin: Point) 
     bodies.dedup();
     let found = bodies
         .into_iter()
-        .filter_map(|inertia| floor.search(links, inertia));
+        .map_while(|inertia| floor.search(links, inertia));
     let ways = found
         .chain([trip.shortest.clone()])
         .map(|way| floor.straightened(way));
@@ -46,41 +49,42 @@ struct OpenFloor<'a> {
 impl OpenFloor<'_> {
     fn search(&self, links: &Links<'_>, inertia: Inertia) -> Option<Vec<Point>> {
         let ([start, goal], [from, to]) = (links.ends(), self.trip.ends());
-        // For each vertex: the bend before it with the drive from there, and the last bend that could not see it.
-        let mut reached: Vec<Option<(usize, Drive)>> = vec![None; goal + 1];
-        let mut hidden = vec![usize::MAX; goal + 1];
+        // For each vertex that was reached: the bend before it, and the drive from there.
+        let mut reached = BTreeMap::<usize, (usize, Drive)>::new();
+        // For each vertex: the last bend, counted from 1, from which a line to it was queued.
+        let (mut queued, mut lines) = (vec![0; goal + 1], 0);
         let mut open = BinaryHeap::from([Reverse((0, start, start))]);
         let (first, last) = (
             Drive::standing(links.point(start), self.trip.heading),
             links.point(goal),
         );
-        while reached[goal].is_none() {
-            let Reverse((_, vertex, bend)) = open.pop()?;
-            if reached[vertex].is_some() || hidden[vertex] == bend {
-                continue;
-            }
-            let (before, point) = (reached[bend].map_or(first, |it| it.1), links.point(vertex));
-            if !self.is_clear([point, before.at]) {
-                hidden[vertex] = bend;
+        while queued[goal] != REACHED {
+            let Reverse((_, vertex, bend)) = open.pop().filter(|_| lines < LINES)?;
+            let (before, point) = (reached.get(&bend).map_or(first, |it| it.1), links.point(vertex));
+            if queued[vertex] == REACHED || !self.is_clear([point, before.at]) {
                 continue;
             }
             let here = inertia.go(before, point, None);
-            reached[vertex] = Some((bend, here));
-            let after = (vertex != goal)
+            reached.insert(vertex, (bend, here));
+            queued[vertex] = REACHED;
+            for (next, _) in (vertex != goal)
                 .then(|| links.after(vertex))
                 .into_iter()
-                .flatten();
-            for (next, _) in after.filter(|(next, _)| reached[*next].is_none()) {
-                let point = links.point(next);
-                for (bend, drive) in [(bend, before), (vertex, here)] {
-                    let cost = inertia.cost(&inertia.go(drive, point, None), point.distance(last));
-                    open.push(Reverse((length(cost), next, bend)));
+                .flatten()
+            {
+                let known = queued[next];
+                for (bend, drive) in [(vertex, here), (bend, before)] {
+                    if known != REACHED && known != bend + 1 {
+                        let point = links.point(next);
+                        let cost = inertia.cost(&inertia.go(drive, point, None), point.distance(last));
+                        open.push(Reverse((length(cost), next, bend)));
+                        lines += 1;
+                    }
                 }
+                queued[next] = if known == REACHED { known } else { bend + 1 };
             }
         }
-        let back = successors(Some(goal), |vertex| {
-            Some(reached[*vertex].filter(|_| *vertex != start)?.0)
-        });
+        let back = successors(Some(goal), |vertex| (*vertex != start).then(|| reached[vertex].0));
         let mut way = vec![to];
         way.extend(back.map(|vertex| links.point(vertex)).chain([from]));
         way.reverse();
