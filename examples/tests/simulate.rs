@@ -3,6 +3,7 @@
 mod energy;
 mod events;
 mod figures;
+mod ghosts;
 mod live;
 mod lockstep;
 mod operations;
