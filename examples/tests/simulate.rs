@@ -2,6 +2,7 @@
 
 mod energy;
 mod events;
+mod large;
 mod live;
 mod lockstep;
 mod operations;

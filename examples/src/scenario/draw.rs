@@ -21,7 +21,7 @@ impl Area {
     /// All of one region.
     pub(crate) fn region(regions: &Regions<'_>, region: usize) -> Self {
         if let Some(site) = regions.site {
-            return Area::Cells(site.points(region, |_| true));
+            return Area::Cells(site.points(region));
         }
         match regions.floor {
             Floor::Map(map) => {

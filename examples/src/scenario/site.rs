@@ -1,5 +1,8 @@
 //! The map of a site as the floor of a simulation.
 
+use std::collections::BTreeSet;
+use std::sync::OnceLock;
+
 use fleet_core::resource::Resource;
 use fleet_core::travel::PlaceError;
 use fleet_core::{Place, Point, Travel};
@@ -10,6 +13,8 @@ use super::Floor;
 
 /// Robots and tasks are drawn from at most this many points.
 const POINTS: usize = 200_000;
+/// A zone with fewer of them gets points of its own.
+const FEW: usize = 256;
 
 /// The map that a [`Scenario`](super::Scenario) plays on. The scenario's [`Floor`] is then only a picture of it.
 ///
@@ -17,13 +22,24 @@ const POINTS: usize = 200_000;
 pub struct Site {
     map: SiteMap,
     survey: Survey,
+    /// For each part, its points on the map. To find them takes a look at all cells.
+    spread: Vec<OnceLock<Vec<Point>>>,
     corner: Point,
 }
 
 impl Site {
     pub(crate) fn new(map: SiteMap) -> (Floor, Self) {
         let ((picture, corner), survey) = (map.sketch(), map.survey());
-        (Floor::Map(picture), Site { map, survey, corner })
+        let spread = vec![OnceLock::new(); survey.parts().len()];
+        (
+            Floor::Map(picture),
+            Site {
+                map,
+                survey,
+                spread,
+                corner,
+            },
+        )
     }
 
     pub(crate) const fn map(&self) -> &SiteMap {
@@ -122,13 +138,41 @@ impl Site {
         self.survey.part(point.ok_or(PlaceError::Outside)?)
     }
 
-    /// Points of a connected part whose positions on their levels are `wanted`.
-    pub(crate) fn points(&self, part: usize, wanted: impl Fn(Point) -> bool) -> Vec<Point> {
-        let points = self.survey.points(part, POINTS).into_iter();
+    /// Points that are spread over a connected part.
+    pub(crate) fn points(&self, part: usize) -> Vec<Point> {
+        let points = self.spread(part).iter();
+        points.map(|point| on_floor(self.corner, *point)).collect()
+    }
+
+    /// The same within `rectangles` on their levels: left, bottom, right and top.
+    pub(crate) fn points_within(&self, part: usize, rectangles: &[[f64; 4]]) -> Vec<Point> {
+        let is_inside = |point: &Point| {
+            let at = self.map.locate(*point).point;
+            rectangles.iter().any(|&[left, bottom, right, top]| {
+                (left..=right).contains(&at.x()) && (bottom..=top).contains(&at.y())
+            })
+        };
+        let mut points: Vec<Point> = self.spread(part).iter().copied().filter(is_inside).collect();
+        // On a large map those points are metres apart, and can miss a small zone.
+        if points.len() < FEW {
+            let own = rectangles.iter().flat_map(|&[left, bottom, right, top]| {
+                let corners = [Point::new(left, bottom), Point::new(right, top)];
+                self.survey.points_within(part, POINTS, corners)
+            });
+            let own: BTreeSet<Point> = own.collect();
+            if own.len() > points.len() {
+                points = Vec::from_iter(own);
+            }
+        }
         points
-            .filter(|point| wanted(self.map.locate(*point).point))
+            .into_iter()
             .map(|point| on_floor(self.corner, point))
             .collect()
+    }
+
+    fn spread(&self, part: usize) -> &[Point] {
+        let known = self.spread.get(part);
+        known.map_or(&[], |it| it.get_or_init(|| self.survey.points(part, POINTS)))
     }
 }
 

@@ -46,6 +46,17 @@ impl Grid {
         (0..self.height).flat_map(move |y| (0..width).map(move |x| (x, y)))
     }
 
+    /// The runs of equal cells in each row, each with its first cell.
+    pub(crate) fn runs(&self) -> impl Iterator<Item = (Cell, &[Ground])> {
+        let rows = self.ground.chunks(self.width as usize).zip(0..);
+        rows.flat_map(|(row, y)| {
+            row.chunk_by(|a, b| a == b).scan(0, move |x, run| {
+                let first = std::mem::replace(x, *x + run.len() as i32);
+                Some(((first, y), run))
+            })
+        })
+    }
+
     #[inline]
     pub(crate) fn get(&self, (x, y): Cell) -> Option<Ground> {
         let inside = (0..self.width).contains(&x) && (0..self.height).contains(&y);

@@ -344,7 +344,8 @@ impl Layout {
             "cells",
             grids.clone().map(|grid| grid.ground.len()).sum(),
             limits::GRID_CELLS,
-        )?;
+        )
+        .map_err(|error| format!("{error}: crop the levels, or use larger cells"))?;
         if self.vertices.is_empty() && grids.clone().next().is_none() {
             return Err("has no lanes and no cells: robots could be nowhere".to_owned());
         }

@@ -159,21 +159,31 @@ impl Survey {
 
     /// Returns at most `most` points that are spread over a part: vertices, and centres of cells.
     pub fn points(&self, part: usize, most: usize) -> Vec<Point> {
+        let everywhere = [f64::MIN, f64::MAX].map(|end| Point::new(end, end));
+        self.points_within(part, most, everywhere)
+    }
+
+    /// Like [`points`](Self::points), between a lower left and an upper right corner in the coordinates of each level.
+    pub fn points_within(&self, part: usize, most: usize, [low, high]: [Point; 2]) -> Vec<Point> {
+        let (xs, ys) = (&(low.x()..=high.x()), &(low.y()..=high.y()));
         let Network { layout, plane, .. } = self.map.network();
         let all = || {
-            let vertices = layout
-                .vertices
-                .iter()
-                .zip(&self.part_of)
-                .filter(|(_, its)| **its == part);
+            let vertices = layout.vertices.iter().zip(&self.part_of).filter(|(spot, its)| {
+                **its == part && xs.contains(&spot.point.x()) && ys.contains(&spot.point.y())
+            });
             let grids = layout
                 .levels
                 .iter()
                 .enumerate()
                 .filter_map(|(k, level)| Some((k, level.grid.as_ref()?)));
             let cells = grids.flat_map(|(level, grid)| {
-                let cells = grid
-                    .cells()
+                let mut columns = (0..grid.width).filter(|x| xs.contains(&grid.centre((*x, 0)).x()));
+                let columns = columns
+                    .next()
+                    .map_or(0..0, |first| first..columns.next_back().unwrap_or(first) + 1);
+                let rows = (0..grid.height).filter(move |y| ys.contains(&grid.centre((0, *y)).y()));
+                let cells = rows
+                    .flat_map(move |y| columns.clone().map(move |x| (x, y)))
                     .filter(move |cell| self.part_of_cell(level, *cell) == Some(part));
                 cells.map(move |cell| Spot {
                     level,

@@ -198,12 +198,7 @@ impl Zones<'_> {
             ));
         };
         if let Some(site) = self.regions.site {
-            let inside = |point: Point| {
-                rectangles.iter().any(|&[left, bottom, right, top]| {
-                    (left..=right).contains(&point.x()) && (bottom..=top).contains(&point.y())
-                })
-            };
-            return Ok(Area::Cells(site.points(region, inside)));
+            return Ok(Area::Cells(site.points_within(region, rectangles)));
         }
         Ok(match self.regions.floor {
             Floor::Open { .. } => Area::Rectangles(rectangles.clone()),

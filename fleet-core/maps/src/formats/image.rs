@@ -7,6 +7,7 @@ use zune_png::zune_core::bytestream::ZCursor;
 use zune_png::zune_core::options::DecoderOptions;
 
 const PNG: &[u8] = b"\x89PNG";
+const SHRINK: &str = "crop it, or scale it down and raise `resolution` by the same factor";
 
 pub(super) struct Image {
     pub(super) width: usize,
@@ -65,8 +66,13 @@ fn pixels(width: usize, height: usize) -> Result<usize, String> {
         .checked_mul(height)
         .filter(|count| (1..=limits::GRID_CELLS).contains(count));
     count.ok_or_else(|| {
+        let advice = if width.min(height) == 0 {
+            "save it again"
+        } else {
+            SHRINK
+        };
         format!(
-            "has {width} x {height} pixels, but 1 to {} can be read",
+            "has {width} x {height} pixels, but 1 to {} can be read: {advice}",
             limits::GRID_CELLS
         )
     })

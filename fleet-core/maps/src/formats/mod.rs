@@ -113,10 +113,16 @@ pub(crate) fn read(path: &Path, files: Files<'_>, reading: Reading) -> Result<(F
 
 pub(crate) fn from_disk(path: &Path) -> Result<Vec<u8>, String> {
     let mut bytes = Vec::new();
-    match File::open(path).and_then(|file| file.take(BYTES + 1).read_to_end(&mut bytes)) {
-        Ok(read) if read as u64 > BYTES => {
-            Err(format!("is larger than the {} MiB that can be read", BYTES >> 20))
-        }
+    let length = File::open(path).and_then(|file| match file.metadata()?.len() {
+        length if length > BYTES => Ok(length),
+        // A pipe does not tell its length.
+        _ => Ok(file.take(BYTES + 1).read_to_end(&mut bytes)? as u64),
+    });
+    match length {
+        Ok(length) if length > BYTES => Err(format!(
+            "is larger than the {} MiB that can be read: crop the map, or use larger cells",
+            BYTES >> 20
+        )),
         Ok(_) => Ok(bytes),
         Err(error) if error.kind() == ErrorKind::NotFound => {
             Err("there is no such file: check the path".to_owned())

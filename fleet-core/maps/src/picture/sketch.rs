@@ -39,13 +39,13 @@ impl SiteMap {
         let size = (wide.max(tall) / PIXELS * 100.0).ceil() / 100.0;
         let (width, height) = ((wide / size) as usize + 1, (tall / size) as usize + 1);
         let mut pixels = vec![Ground::Unknown; width * height];
-        let mut paint = |level, point, half: f64, ground: Ground| {
-            let point = plane.point(Spot { level, point });
-            let range = |metres: f64, count: usize| {
-                ((metres - half) / size) as usize..count.min(((metres + half) / size) as usize + 1)
+        let mut paint = |level, ends: [Point; 2], half: f64, ground: Ground| {
+            let [first, last] = ends.map(|point| plane.point(Spot { level, point }));
+            let range = |from: f64, to: f64, count: usize| {
+                ((from - half) / size) as usize..count.min(((to + half) / size) as usize + 1)
             };
-            for row in range(point.y() - low.y(), height) {
-                for column in range(point.x() - low.x(), width) {
+            for row in range(first.y() - low.y(), last.y() - low.y(), height) {
+                for column in range(first.x() - low.x(), last.x() - low.x(), width) {
                     let pixel = &mut pixels[(height - 1 - row) * width + column];
                     *pixel = ground.max(*pixel);
                 }
@@ -53,8 +53,9 @@ impl SiteMap {
         };
         for (level, content) in layout.levels.iter().enumerate() {
             if let Some(grid) = &content.grid {
-                for (cell, ground) in grid.cells().zip(&grid.ground) {
-                    paint(level, grid.centre(cell), grid.size / 2.0, *ground);
+                for ((x, y), run) in grid.runs() {
+                    let ends = [x, x + run.len() as i32 - 1].map(|x| grid.centre((x, y)));
+                    paint(level, ends, grid.size / 2.0, run[0]);
                 }
             }
         }
@@ -67,7 +68,7 @@ impl SiteMap {
             for step in 0..=steps {
                 paint(
                     level,
-                    along(from, to, f64::from(step) / f64::from(steps)),
+                    [along(from, to, f64::from(step) / f64::from(steps)); 2],
                     LANE,
                     Ground::Free,
                 );

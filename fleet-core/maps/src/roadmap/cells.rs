@@ -5,7 +5,7 @@
 //! make a short way between them. So the roads connect all that the floor connects.
 
 use std::cmp::Reverse;
-use std::collections::{BTreeMap, BTreeSet, BinaryHeap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
 
 use fleet_core::Point;
 use fleet_core::movement::Roadmap;
@@ -13,10 +13,12 @@ use ordered_float::OrderedFloat;
 use petgraph::unionfind::UnionFind;
 
 use super::clearance::{Clearance, to_line};
+use super::shares::{Meeting, Shares};
 use crate::grid::Grid;
 use crate::plane::bounds;
 
-const NONE: u32 = u32::MAX;
+/// The most vertices with a lattice that had to be widened. The rest is left for the cuts of long roads.
+const WIDENED: usize = Roadmap::MAX_VERTICES / 5 * 4;
 /// A road is left out if others make a way that is at most this many times as long. A square gets no diagonal.
 const STRETCH: f64 = 1.5;
 /// A road through a stop must also save this many steps of the lattice, and so must one that passes close by a vertex.
@@ -43,54 +45,28 @@ pub(super) fn derive(
     spacing: f64,
     stops: &BTreeSet<Point>,
 ) -> Result<Derived, String> {
-    let floor = Clearance::new(grid, radius);
-    // Where a robot fits into a cell, the cells are the lattice.
-    let (pitch, open) = match 2.0 * radius <= grid.size {
-        true => (2, 0.0),
-        false => {
-            let pitch = (2.0 * spacing / grid.size - 1e-9).ceil();
-            (pitch as usize, floor.radius + pitch / 4.0)
-        }
-    };
-    let mut vertices = Vertices {
-        floor: &floor,
-        pitch: pitch as f64,
-        all: Vec::new(),
-        squares: BTreeMap::new(),
-    };
-    let mut placed = BTreeMap::new();
+    let (floor, room) = Clearance::new(grid, radius);
+    let (mut placed, mut first) = (BTreeMap::new(), Vec::new());
     for stop in stops {
         let point = floor.of_metres(*stop);
         if let Some(anchor) = floor.anchor(point) {
-            placed.insert(*stop, vertices.all.len());
-            vertices.add(point, anchor)?;
+            placed.insert(*stop, first.len());
+            first.push((point, anchor));
         }
     }
-    for y in (pitch / 2..floor.fits.len() / floor.width).step_by(pitch) {
-        for k in (pitch / 2..floor.width)
-            .step_by(pitch)
-            .map(|x| y * floor.width + x)
-        {
-            if floor.fits[k] && f64::from(floor.room[k]) >= open {
-                vertices.add_if_apart(k)?;
-            }
-        }
-    }
-    let mut middles: Vec<_> = (0..floor.fits.len())
-        .filter(|k| floor.fits[*k] && floor.is_on_centre_line(*k))
-        .collect();
-    middles.sort_by_key(|k| Reverse(OrderedFloat(floor.room[*k])));
-    for k in middles {
-        vertices.add_if_apart(k)?;
-    }
-
-    let mut roads = vertices.choose(vertices.between_neighbours(), placed.len());
-    for _ in 0..REPAIRS {
-        if !vertices.make_way(&roads, placed.len())? {
-            break;
-        }
-        roads = vertices.choose(vertices.between_neighbours(), placed.len());
-    }
+    let middles = floor.middles(&room);
+    let mut vertices = lattices(grid, radius, spacing, floor.radius)
+        .iter()
+        .find_map(|lattice| Vertices::place(&floor, &room, lattice, &first, &middles))
+        .ok_or_else(|| {
+            format!(
+                "vertices: has more than the {} allowed: crop the map, or close unused floor with `keep_out`",
+                Roadmap::MAX_VERTICES
+            )
+        })?;
+    // The shares of the floor need as much memory again.
+    drop((room, middles));
+    let mut roads = vertices.connect(placed.len());
     let is_used = used(vertices.all.len(), &roads, placed.len());
     roads.retain(|(from, ..)| is_used[*from]);
     for point in roads.iter_mut().flat_map(|(.., way)| way) {
@@ -105,6 +81,38 @@ pub(super) fn derive(
         roads,
         stops: placed,
     })
+}
+
+/// Where vertices go on open floor, in the positions of a [`Clearance`].
+struct Lattice {
+    pitch: usize,
+    /// The least room at one of its points.
+    open: f64,
+    /// The most vertices of the level.
+    most: usize,
+}
+
+/// The densest lattice, and then wider ones for a floor on which it has too many vertices. `disc` is `radius` in half cells.
+fn lattices(grid: &Grid, radius: f64, spacing: f64, disc: f64) -> Vec<Lattice> {
+    let most = Roadmap::MAX_VERTICES;
+    // Where a robot fits into a cell, the cells are the lattice.
+    if 2.0 * radius <= grid.size {
+        return vec![Lattice {
+            pitch: 2,
+            open: 0.0,
+            most,
+        }];
+    }
+    let spacing = 2.0 * spacing / grid.size - 1e-9;
+    let densest = spacing.ceil() as usize;
+    // A road of two spacings would be cut again.
+    let wider = |pitch: &usize| Some(pitch + pitch.div_ceil(10)).filter(|it| (*it as f64) < 2.0 * spacing);
+    let all = std::iter::successors(Some(densest), wider).map(|pitch| Lattice {
+        pitch,
+        open: disc + pitch as f64 / 4.0,
+        most: if pitch == densest { most } else { WIDENED },
+    });
+    all.collect()
 }
 
 /// Whether each vertex is in the largest connected part, or in one with a stop. Stops are the first vertices.
@@ -127,34 +135,63 @@ struct Vertices<'a> {
     pitch: f64,
     /// Each with the number of a point of the floor beside it.
     all: Vec<(Point, usize)>,
-    /// The vertices in each square of the lattice.
-    squares: BTreeMap<(usize, usize), Vec<usize>>,
+    /// For each square of the lattice, row by row: its last vertex plus 1, or else 0.
+    squares: Vec<u32>,
+    columns: usize,
+    /// For each vertex: the one before it in its square, in the same way.
+    before: Vec<u32>,
 }
 
-impl Vertices<'_> {
+impl<'a> Vertices<'a> {
+    /// The `stops`, then the lattice, then the `middles` of passages. `None` if they are too many.
+    fn place(
+        floor: &'a Clearance<'a>,
+        room: &[f32],
+        &Lattice { pitch, open, most }: &Lattice,
+        stops: &[(Point, usize)],
+        middles: &[usize],
+    ) -> Option<Self> {
+        let (width, height) = (floor.width, room.len() / floor.width);
+        let mut vertices = Vertices {
+            floor,
+            pitch: pitch as f64,
+            all: Vec::new(),
+            squares: vec![0; width.div_ceil(pitch) * height.div_ceil(pitch)],
+            columns: width.div_ceil(pitch),
+            before: Vec::new(),
+        };
+        for &(point, anchor) in stops {
+            vertices.add(point, anchor);
+        }
+        let along = |points: usize| (pitch / 2..points).step_by(pitch);
+        let lattice = along(height).flat_map(|y| along(width).map(move |x| y * width + x));
+        let lattice = lattice.filter(|k| floor.fits[*k] && f64::from(room[*k]) >= open);
+        for k in lattice.chain(middles.iter().copied()) {
+            let point = floor.point(k);
+            if vertices.near([point; 2], vertices.pitch - 1e-6).next().is_none() {
+                vertices.add(point, k);
+            }
+            if vertices.all.len() > most {
+                return None;
+            }
+        }
+        Some(vertices)
+    }
+
+    /// The column and row of the nearest square.
     fn square(&self, x: f64, y: f64) -> (usize, usize) {
-        ((x / self.pitch) as usize, (y / self.pitch) as usize)
+        let within = |at: f64, count: usize| ((at / self.pitch) as usize).min(count - 1);
+        (
+            within(x, self.columns),
+            within(y, self.squares.len() / self.columns),
+        )
     }
 
-    fn add(&mut self, point: Point, anchor: usize) -> Result<(), String> {
-        if self.all.len() == Roadmap::MAX_VERTICES {
-            return Err(format!(
-                "vertices: has more than the {} allowed",
-                Roadmap::MAX_VERTICES
-            ));
-        }
-        let square = self.square(point.x(), point.y());
-        self.squares.entry(square).or_default().push(self.all.len());
+    fn add(&mut self, point: Point, anchor: usize) {
+        let (x, y) = self.square(point.x(), point.y());
         self.all.push((point, anchor));
-        Ok(())
-    }
-
-    fn add_if_apart(&mut self, k: usize) -> Result<(), String> {
-        let point = self.floor.point(k);
-        if self.near([point; 2], self.pitch - 1e-6).next().is_some() {
-            return Ok(());
-        }
-        self.add(point, k)
+        let last = &mut self.squares[y * self.columns + x];
+        self.before.push(std::mem::replace(last, self.all.len() as u32));
     }
 
     /// The vertices that are nearer than `reach` to a line.
@@ -162,59 +199,44 @@ impl Vertices<'_> {
         let [low, high] = bounds(line.into_iter());
         let (left, bottom) = self.square(low.x() - reach, low.y() - reach);
         let (right, top) = self.square(high.x() + reach, high.y() + reach);
-        (left..=right)
-            .flat_map(move |x| self.squares.range((x, bottom)..=(x, top)))
-            .flat_map(|(_, vertices)| vertices.iter().copied())
+        let vertex = |entry: u32| (entry as usize).checked_sub(1);
+        (bottom..=top)
+            .flat_map(move |y| &self.squares[y * self.columns..][left..=right])
+            .flat_map(move |last| std::iter::successors(vertex(*last), move |it| vertex(self.before[*it])))
             .filter(move |vertex| to_line(self.all[*vertex].0, line) < reach)
     }
 
-    /// A road for each two vertices whose parts of the floor touch.
-    fn between_neighbours(&self) -> Vec<Road> {
-        let Clearance { fits, width, .. } = self.floor;
-        let steps = [1, -1, *width as isize, -(*width as isize)];
-        let (mut owner, mut came_by) = (vec![NONE; fits.len()], vec![0_u8; fits.len()]);
-        let (mut open, mut meetings) = (VecDeque::new(), BTreeMap::new());
-        for (vertex, &(_, anchor)) in self.all.iter().enumerate() {
-            if owner[anchor] == NONE {
-                owner[anchor] = vertex as u32;
-                open.push_back(anchor);
-            } else {
-                meetings.insert((owner[anchor] as usize, vertex), [anchor; 2]);
+    /// Returns the roads, and removes vertices that are in their way, but none of the first `stops`.
+    fn connect(&mut self, stops: usize) -> Vec<Road> {
+        let mut shares = Shares::new(&self.floor.fits, self.floor.width);
+        let mut anchors: Vec<_> = self.all.iter().map(|(_, anchor)| Some(*anchor)).collect();
+        // A road for each two vertices whose shares touch.
+        let (mut possible, mut repairs) = (Vec::new(), 0);
+        loop {
+            let meetings = shares.grow(&anchors);
+            possible.extend(meetings.into_iter().map(|meeting| self.road(&shares, meeting)));
+            let (chosen, in_the_way) = self.choose(&possible, stops);
+            if repairs == REPAIRS || !in_the_way.contains(&true) {
+                drop(shares);
+                return chosen.into_iter().cloned().collect();
             }
+            anchors = self.remove(&in_the_way, &mut shares, &mut possible);
+            repairs += 1;
         }
-        while let Some(at) = open.pop_front() {
-            for (step, direction) in steps.into_iter().zip(0..) {
-                // The robot fits nowhere on the edge of the map, so this stays inside.
-                let next = at.wrapping_add_signed(step);
-                if fits[next] && owner[next] == NONE {
-                    (owner[next], came_by[next]) = (owner[at], direction);
-                    open.push_back(next);
-                } else if fits[next] && owner[at] != owner[next] {
-                    let [a, b] = if owner[at] < owner[next] {
-                        [at, next]
-                    } else {
-                        [next, at]
-                    };
-                    meetings
-                        .entry((owner[a] as usize, owner[b] as usize))
-                        .or_insert([a, b]);
-                }
-            }
-        }
+    }
+
+    fn road(&self, shares: &Shares, ([from, to], [a, b]): Meeting) -> Road {
         let way_to_vertex = |vertex: usize, start: usize| {
             let (point, anchor) = self.all[vertex];
-            let before =
-                |k: &usize| (*k != anchor).then(|| k.wrapping_add_signed(-steps[usize::from(came_by[*k])]));
-            let way = std::iter::successors(Some(start), before).map(|k| self.floor.point(k));
-            way.chain([point]).collect::<Vec<_>>()
+            shares
+                .way(start, anchor)
+                .map(|k| self.floor.point(k))
+                .chain([point])
         };
-        let roads = meetings.into_iter().map(|((from, to), [a, b])| {
-            let mut way = way_to_vertex(from, a);
-            way.reverse();
-            way.extend(way_to_vertex(to, b));
-            (from, to, self.straighten(&way))
-        });
-        roads.collect()
+        let mut way: Vec<_> = way_to_vertex(from, a).collect();
+        way.reverse();
+        way.extend(way_to_vertex(to, b));
+        (from, to, self.straighten(&way))
     }
 
     /// Keeps the ends of `way`, and the few points between them without which it would touch a wall.
@@ -240,27 +262,41 @@ impl Vertices<'_> {
             .filter(move |vertex| vertex != from && vertex != to)
     }
 
-    /// For each vertex that blocks a road, removes it or an end of the road: the one that was added last, but none of
-    /// the first `stops`. Returns whether there was any.
-    fn make_way(&mut self, roads: &[Road], stops: usize) -> Result<bool, String> {
-        let removed: BTreeSet<usize> = roads
-            .iter()
-            .flat_map(|road| self.blocking(road).map(|vertex| vertex.max(road.0).max(road.1)))
-            .filter(|vertex| *vertex >= stops)
-            .collect();
-        self.squares.clear();
+    /// Removes the vertices that are `gone`. Only their neighbours can gain floor, so only these lose their shares and the
+    /// `roads` between them. Returns the anchors from which they grow anew.
+    fn remove(&mut self, gone: &[bool], shares: &mut Shares, roads: &mut Vec<Road>) -> Vec<Option<usize>> {
+        let mut changes = gone.to_vec();
+        for &(from, to, _) in roads.iter().filter(|(from, to, _)| gone[*from] || gone[*to]) {
+            (changes[from], changes[to]) = (true, true);
+        }
+        self.squares.fill(0);
+        self.before.clear();
+        let (mut numbers, mut anchors) = (Vec::new(), Vec::new());
         for (vertex, (point, anchor)) in std::mem::take(&mut self.all).into_iter().enumerate() {
-            if !removed.contains(&vertex) {
-                self.add(point, anchor)?;
+            numbers.push(self.all.len());
+            if !gone[vertex] {
+                self.add(point, anchor);
+                anchors.push(changes[vertex].then_some(anchor));
             }
         }
-        Ok(!removed.is_empty())
+        roads.retain(|(from, to, _)| !changes[*from] || !changes[*to]);
+        for (from, to, _) in roads {
+            (*from, *to) = (numbers[*from], numbers[*to]);
+        }
+        let kept = numbers.into_iter().zip(changes);
+        shares.renumber(&Vec::from_iter(
+            kept.map(|(number, changes)| (!changes).then_some(number)),
+        ));
+        anchors
     }
 
     /// The roads that are needed. Those that avoid the first `stops` vertices go first, so that stops become dead ends.
-    fn choose(&self, roads: Vec<Road>, stops: usize) -> Vec<Road> {
-        let ranked = roads.into_iter().map(|road| {
-            let is_blocked = self.blocking(&road).next().is_some();
+    ///
+    /// Also says of each vertex whether it should go. Of one that blocks a road and the ends of that road, it is the one
+    /// that was added last, but no stop.
+    fn choose<'r>(&self, roads: &'r [Road], stops: usize) -> (Vec<&'r Road>, Vec<bool>) {
+        let ranked = roads.iter().map(|road| {
+            let is_blocked = self.blocking(road).next().is_some();
             let rank = (
                 is_blocked,
                 usize::from(road.0 < stops) + usize::from(road.1 < stops),
@@ -271,7 +307,8 @@ impl Vertices<'_> {
         let mut ranked: Vec<_> = ranked.collect();
         ranked.sort_unstable();
         let (mut chosen, mut links) = (Vec::new(), vec![Vec::new(); self.all.len()]);
-        for (rank, OrderedFloat(length), (from, to, way)) in ranked {
+        let mut in_the_way = vec![false; self.all.len()];
+        for (rank, OrderedFloat(length), road @ &(from, to, _)) in ranked {
             let steps = match rank {
                 (false, 0) => 0.0,
                 (true, 0) => CLOSE_BY,
@@ -280,10 +317,15 @@ impl Vertices<'_> {
             if !is_within(&links, from, to, STRETCH * length + steps * self.pitch) {
                 links[from].push((to, length));
                 links[to].push((from, length));
-                chosen.push((from, to, way));
+                chosen.push(road);
+                if rank.0 {
+                    for last in self.blocking(road).map(|vertex| vertex.max(from).max(to)) {
+                        in_the_way[last] = last >= stops;
+                    }
+                }
             }
         }
-        chosen
+        (chosen, in_the_way)
     }
 }
 

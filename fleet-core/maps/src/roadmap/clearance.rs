@@ -3,7 +3,10 @@
 //! Positions here count half cells from the lower left corner. So the middle of each straight passage has whole
 //! numbers, and so has the nearest point of a wall to it.
 
+use std::cmp::Reverse;
+
 use fleet_core::Point;
+use ordered_float::OrderedFloat;
 
 use crate::grid::{Grid, Ground};
 
@@ -14,39 +17,35 @@ pub(super) struct Clearance<'a> {
     grid: &'a Grid,
     /// The number of points in a row.
     pub(super) width: usize,
-    /// For each point, row by row: the distance to a wall or to the edge of the map. 0 where no robot may be.
-    pub(super) room: Vec<f32>,
-    /// Whether the disc fits at each point.
+    /// Whether the disc fits at each point, row by row.
     pub(super) fits: Vec<bool>,
     /// The radius of the disc.
     pub(super) radius: f64,
 }
 
 impl<'a> Clearance<'a> {
+    /// Also returns the room at each point: the distance to a wall or to the edge of the map, or 0 where no robot may be.
     /// O(cells).
-    pub(super) fn new(grid: &'a Grid, metres: f64) -> Self {
+    pub(super) fn new(grid: &'a Grid, metres: f64) -> (Self, Vec<f32>) {
         let (width, height) = (2 * grid.width as usize + 1, 2 * grid.height as usize + 1);
         let radius = 2.0 * metres / grid.size - TOUCH;
         let mut room = vec![f32::MAX; width * height];
         let mut fits = vec![true; width * height];
         room[..width].fill(0.0);
         room[width * (height - 1)..].fill(0.0);
-        for ((x, y), ground) in grid.cells().zip(&grid.ground) {
+        for ((x, y), run) in grid.runs() {
             for row in 0..3 {
                 let first = (2 * y as usize + row) * width + 2 * x as usize;
-                match ground {
-                    Ground::Wall => room[first..first + 3].fill(0.0),
-                    Ground::Unknown | Ground::KeepOut => fits[first..first + 3].fill(false),
+                let points = first..=first + 2 * run.len();
+                match run[0] {
+                    Ground::Wall => room[points].fill(0.0),
+                    Ground::Unknown | Ground::KeepOut => fits[points].fill(false),
                     Ground::Free | Ground::Margin => {}
                 }
             }
         }
-        for k in width..room.len() {
-            room[k] = room[k].min(room[k - width] + 1.0);
-        }
-        for k in (0..room.len() - width).rev() {
-            room[k] = room[k].min(room[k + width] + 1.0);
-        }
+        spread(room.chunks_mut(width));
+        spread(room.chunks_mut(width).rev());
         for (row, fits) in room.chunks_mut(width).zip(fits.chunks_mut(width)) {
             (row[0], row[width - 1]) = (0.0, 0.0);
             for (x, distance) in distances(row).into_iter().enumerate() {
@@ -54,13 +53,15 @@ impl<'a> Clearance<'a> {
                 fits[x] &= distance >= radius;
             }
         }
-        Clearance {
-            grid,
-            width,
+        (
+            Clearance {
+                grid,
+                width,
+                fits,
+                radius,
+            },
             room,
-            fits,
-            radius,
-        }
+        )
     }
 
     /// The position of the point with this number.
@@ -118,17 +119,31 @@ impl<'a> Clearance<'a> {
         })
     }
 
-    /// Whether the point with this number is in the middle between two obstacles.
-    pub(super) fn is_on_centre_line(&self, k: usize) -> bool {
-        let is_peak = |step: usize| {
-            let (here, before, behind) = (self.room[k], self.room[k - step], self.room[k + step]);
-            // The bumps of one ragged wall make only flat peaks.
-            here >= before.max(behind) && 2.0 * here - before - behind >= 0.7
+    /// The points in the middle between two obstacles at which the disc fits, those with the most `room` first.
+    pub(super) fn middles(&self, room: &[f32]) -> Vec<usize> {
+        let (fits, width) = (&self.fits[..], self.width);
+        let is_middle = |&k: &usize| {
+            let is_peak = |step: usize| {
+                let (here, before, behind) = (room[k], room[k - step], room[k + step]);
+                // The bumps of one ragged wall make only flat peaks.
+                2.0 * here - before - behind >= 0.7 && here >= before.max(behind)
+            };
+            fits[k] && (is_peak(1) || is_peak(width - 1) || is_peak(width) || is_peak(width + 1))
         };
-        self.fits[k]
-            && [1, self.width - 1, self.width, self.width + 1]
-                .into_iter()
-                .any(is_peak)
+        let mut middles: Vec<_> = (0..fits.len()).filter(is_middle).collect();
+        middles.sort_by_cached_key(|k| Reverse(OrderedFloat(room[*k])));
+        middles
+    }
+}
+
+/// Carries the distances to walls along the columns, from each row to the next.
+fn spread<'a>(mut rows: impl Iterator<Item = &'a mut [f32]>) {
+    let mut last = rows.next().unwrap_or_default();
+    for row in rows {
+        for (here, before) in row.iter_mut().zip(&*last) {
+            *here = here.min(before + 1.0);
+        }
+        last = row;
     }
 }
 

@@ -7,6 +7,7 @@ mod graph;
 mod limits;
 mod nearest_wall;
 mod roads;
+mod shares;
 mod site;
 mod walls;
 

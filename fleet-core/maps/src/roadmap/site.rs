@@ -14,8 +14,6 @@ use crate::layout::Spot;
 
 /// The radius in metres where the map has none. Occupancy maps have the same by default.
 const RADIUS: f64 = 0.22;
-/// The most cells of all levels. Each takes about 50 bytes for a while.
-const CELLS: usize = 9_000_000;
 
 /// The [`Roadmap`] of a [`SiteMap`], in the fleet's plane, with the vertices of the named places.
 #[derive(Clone, Debug)]
@@ -56,10 +54,10 @@ impl SiteMap {
     ///
     /// Lanes stay where the map has them. A level of cells gets a lattice on open floor and centre lines in passages,
     /// which keep the radius from walls. Each named place becomes a vertex, on cells as a dead end where there is room.
+    /// The lattice is wider on a level that would have too many vertices. Each cell takes about 25 bytes for a while.
     ///
     /// # Errors
-    /// If the radius is not from 0.01 to 100, the map has more than 9 million cells, or the roadmap would be
-    /// [too large](Roadmap#limits).
+    /// If the radius is not from 0.01 to 100, or the roadmap would be [too large](Roadmap#limits).
     pub fn roadmap(&self, radius: Option<f64>) -> Result<SiteRoadmap, String> {
         self.derive_roadmap(radius, &BTreeSet::new())
     }
@@ -80,13 +78,6 @@ impl SiteMap {
         let grids = grids.filter_map(|(level, content)| Some((level, content.grid.as_ref()?)));
         let radius = radius.or(self.radius()).unwrap_or(RADIUS);
         let mut builder = RoadmapBuilder::new(radius).map_err(|invalid| invalid.to_string())?;
-        let count: usize = grids.clone().map(|(_, grid)| grid.ground.len()).sum();
-        if count > CELLS {
-            return Err(format!(
-                "the map has {count} cells, but a roadmap is derived from at most {CELLS}: crop it, or use larger cells"
-            ));
-        }
-
         let refuse = |why: String| format!("the map gives no roadmap for a radius of {radius} m: {why}");
         let invalid = |invalid: Invalid| refuse(invalid.to_string());
         let rides = layout.lanes.iter().filter(|lane| layout.level_of(lane).is_none());

@@ -60,6 +60,11 @@ impl Network {
         let mut arcs: Vec<_> = lanes
             .map(|lane| (lane.from as u32, lane.to as u32, length(lane.metres)))
             .collect();
+        let turned = |arcs: &[(u32, u32, Length)]| {
+            Vec::from_iter(arcs.iter().map(|&(from, to, length)| (to, from, length)))
+        };
+        // The arcs of corners, which can be millions, all lead both ways.
+        let has_one_ways = Graph::new(spots.len(), turned(&arcs)) != Graph::new(spots.len(), arcs.clone());
         let mut corners = Vec::new();
         for (level, content) in layout.levels.iter().enumerate() {
             let linked = content
@@ -68,11 +73,8 @@ impl Network {
                 .map(|grid| link_corners(&layout, level, grid, &mut spots, &mut arcs));
             corners.push(linked.transpose()?);
         }
-        let turned = arcs
-            .iter()
-            .map(|&(from, to, length)| (to, from, length))
-            .collect();
-        let (backwards, forwards) = (Graph::new(spots.len(), turned), Graph::new(spots.len(), arcs));
+        let backwards = has_one_ways.then(|| Graph::new(spots.len(), turned(&arcs)));
+        let forwards = Graph::new(spots.len(), arcs);
         Ok(Network {
             vertices: layout
                 .vertices
@@ -80,7 +82,7 @@ impl Network {
                 .map(|spot| plane.point(*spot))
                 .zip(0..)
                 .collect(),
-            backwards: (backwards != forwards).then_some(backwards),
+            backwards,
             layout,
             plane,
             corners,

@@ -3,6 +3,7 @@
 mod corrections;
 mod formats;
 mod grids;
+mod large;
 #[path = "../../../tests/shared/left_out.rs"]
 mod left_out;
 mod limits;

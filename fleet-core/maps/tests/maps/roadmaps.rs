@@ -406,7 +406,4 @@ fn a_robot_that_fits_nowhere_and_too_large_a_map_are_refused() {
     let long =
         parse(r#"{"vertices": [{"x": 0, "y": 0}, {"x": 9e5, "y": 0}], "edges": [{"from": 0, "to": 1}]}"#);
     assert!(refusal(&long, 0.2).ends_with("more than the 250000 allowed"));
-    let rows = format!(".{}\n", "@".repeat(2999)).repeat(3001);
-    let large = parse(&format!("type octile\nheight 3001\nwidth 3000\nmap\n{rows}"));
-    assert!(refusal(&large, 0.2).starts_with("the map has 9003000 cells"));
 }
