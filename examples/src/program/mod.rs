@@ -1,12 +1,25 @@
 //! What the programs have in common: how they are told to stop, and what can be written on their command lines.
 
+mod parallel;
 mod values;
 
 use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
+pub use parallel::{cores, in_parallel};
 pub use values::{fading, seconds, topology};
+
+/// Colours for plots that people with any sight tell apart (Okabe & Ito 2008), as red, green and blue.
+pub const COLOURS: [[u8; 3]; 7] = [
+    [0, 114, 178],
+    [213, 94, 0],
+    [0, 158, 115],
+    [204, 121, 167],
+    [230, 159, 0],
+    [86, 180, 233],
+    [110, 110, 110],
+];
 
 /// Prints a line as `println!` does, but does not panic if the reader has gone, as `head` does. Control characters
 /// from files are spelt out.
