@@ -15,5 +15,7 @@ mod runs;
 #[cfg(unix)]
 mod signals;
 mod site;
+mod sizes;
+mod sweep;
 mod traffic;
 mod vehicles;

@@ -13,6 +13,7 @@ mod lorr;
 pub(crate) mod movingai;
 mod routes;
 pub(crate) mod site;
+mod size;
 mod source;
 
 use std::path::Path;
@@ -22,6 +23,7 @@ use fleet_maps::{Format as MapFormat, SiteMap};
 pub use error::{Origin, ReadError};
 pub use fleet_site::fleet_settings as settings;
 
+pub(crate) use size::{MOST_ROBOTS, fleet_size};
 pub(crate) use source::{Source, position, stem};
 
 use crate::instances::Format;
@@ -38,7 +40,8 @@ const NO_ROBOTS: &str = "the fleet is empty: ask for at least one robot";
 pub struct Options {
     /// The seed for all random values. Without it, the seed of the file counts, or else 0.
     pub seed: Option<u64>,
-    /// Robots to draw on a `.map` (20 without it), or the most that are taken from a problem.
+    /// Robots to draw on a `.map` (20 without it), or the most that are taken from a problem. The groups of a scenario file
+    /// grow or shrink in proportion, and so does its pool.
     pub robots: Option<usize>,
     /// Tasks to draw on a `.map` (100 without it), or the most that are taken from a problem.
     pub tasks: Option<usize>,
@@ -132,16 +135,15 @@ fn unknown(path: &Path) -> &'static str {
 }
 
 fn toml(path: &Path, source: &Source, options: &Options) -> Result<(Scenario, Option<Site>), ReadError> {
-    if options.robots.is_some() || options.tasks.is_some() {
-        let message =
-            "a scenario file says itself how many robots and tasks there are: change its `count` keys";
+    if options.tasks.is_some() {
+        let message = "a scenario file says itself how many tasks there are: change its `count` keys";
         return Err(source.origin().wrong(message));
     }
     let fetch = |name: &str| {
         let path = source::beside(path, name);
         Ok((path.display().to_string(), source::bytes(&path)?))
     };
-    read_toml(&source.name, &source.text, options.seed, &fetch)
+    read_toml(&source.name, &source.text, options, &fetch)
 }
 
 /// What an operator does by the file at `path`, from which `scenario` was read.

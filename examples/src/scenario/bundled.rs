@@ -1,7 +1,7 @@
 use clap::ValueEnum;
 
 use super::{Scenario, read_toml};
-use crate::readers::Origin;
+use crate::readers::{Options, Origin, ReadError};
 
 /// The scenarios that come with the simulator.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Debug, ValueEnum)]
@@ -54,13 +54,20 @@ impl Bundled {
 
     /// Returns the scenario. `seed` overrides the scenario's own seed.
     pub fn read(self, seed: Option<u64>) -> Scenario {
+        let options = Options {
+            seed,
+            ..Options::default()
+        };
+        self.read_with(&options)
+            .expect("the bundled scenarios are tested")
+    }
+
+    pub(crate) fn read_with(self, options: &Options) -> Result<Scenario, ReadError> {
         let map = |name: &str| match name {
             "warehouse.map" => Ok((name.to_owned(), WAREHOUSE_MAP.as_bytes().to_vec())),
             _ => Err(Origin::file(name).wrong("is not bundled")),
         };
         let (name, text) = self.file();
-        read_toml(name, text, seed, &map)
-            .expect("the bundled scenarios are tested")
-            .0
+        Ok(read_toml(name, text, options, &map)?.0)
     }
 }

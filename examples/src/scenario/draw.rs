@@ -72,13 +72,15 @@ impl Area {
 
     /// `count` places, no cell twice; `None` if there are not that many.
     pub(crate) fn draw_apart(mut self, rng: &mut Xoshiro256PlusPlus, count: usize) -> Option<Vec<Point>> {
-        if let Area::Cells(cells) = &mut self {
-            if count > cells.len() {
-                return None;
-            }
-            let apart = (0..count).map(|_| cells.swap_remove(rng.random_range(0..cells.len())));
-            return Some(apart.collect());
+        (0..count).map(|_| self.take(rng)).collect()
+    }
+
+    /// Draws a place, and takes its cell out. `None` if there is none left.
+    pub(crate) fn take(&mut self, rng: &mut Xoshiro256PlusPlus) -> Option<Point> {
+        match self {
+            Area::Cells(cells) if cells.is_empty() => None,
+            Area::Cells(cells) => Some(cells.swap_remove(rng.random_range(0..cells.len()))),
+            Area::Rectangles(_) => Some(self.draw(rng)),
         }
-        Some((0..count).map(|_| self.draw(rng)).collect())
     }
 }

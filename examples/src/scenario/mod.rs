@@ -19,6 +19,7 @@ mod traffic;
 
 use std::time::Duration;
 
+use fleet_core::sim::BodyModel;
 use fleet_core::{Point, Robot, RobotId, Task, TaskId};
 
 use crate::readers::{Origin, ReadError};
@@ -81,6 +82,15 @@ pub struct NamedRobot {
     pub name: String,
     /// The robot at the start of the run.
     pub robot: Robot,
+}
+
+/// What the files say of one robot's simulated body.
+#[derive(Clone, Copy)]
+pub(crate) struct OwnBody {
+    /// From empty to full.
+    pub(crate) charging_time: Option<Duration>,
+    /// How it brakes and turns.
+    pub(crate) model: Option<BodyModel>,
 }
 
 /// A task and when it becomes known.

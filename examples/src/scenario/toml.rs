@@ -10,6 +10,7 @@ mod keys;
 mod links;
 mod names;
 pub(super) mod operations;
+mod resize;
 mod resources;
 mod robots;
 mod rollout;
@@ -26,7 +27,7 @@ use self::document::Document;
 use self::keys::File;
 use self::names::Names;
 use super::{Floor, Regions, Reveal, Scenario, Setting, Settings, Site, Wrong};
-use crate::readers::{Origin, ReadError, Source};
+use crate::readers::{Options, Origin, ReadError, Source, fleet_size};
 
 /// Reads another file that the scenario names: its name in messages, and its bytes.
 pub(crate) type Fetch<'a> = &'a dyn Fn(&str) -> Result<(String, Vec<u8>), ReadError>;
@@ -34,20 +35,21 @@ pub(crate) type Fetch<'a> = &'a dyn Fn(&str) -> Result<(String, Vec<u8>), ReadEr
 /// Times in a scenario are at most this many seconds (three years).
 const SECONDS: f64 = 1e8;
 
-/// The scenario in `text`, which is called `name` in messages. `seed` goes before that of the file.
+/// The scenario in `text`, which is called `name` in messages. The seed and the robots of `options` go before the file's.
 ///
 /// # Errors
 /// The first thing that is wrong, with its line and key.
 pub(crate) fn read(
     name: &str,
     text: &str,
-    seed: Option<u64>,
+    options: &Options,
     fetch: Fetch<'_>,
 ) -> Result<(Scenario, Option<Site>), ReadError> {
+    options.robots.map(fleet_size).transpose()?;
     let document = Document::parse(name, text)?;
     let file: File = document.deserialize()?;
     let (floor, site) = floor::read(&document, &file, fetch)?;
-    let scenario = build(&document, &file, floor, site.as_ref(), seed);
+    let scenario = build(&document, &file, floor, site.as_ref(), options);
     Ok((scenario.map_err(|wrong| document.wrong(wrong))?, site))
 }
 
@@ -62,14 +64,19 @@ fn build(
     file: &File,
     floor: Floor,
     site: Option<&Site>,
-    seed: Option<u64>,
+    options: &Options,
 ) -> Result<Scenario, Wrong> {
-    let seed = seed.unwrap_or(file.seed);
+    let seed = options.seed.unwrap_or(file.seed);
     let regions = Regions::on(&floor, site);
     let zones = floor::zones(&regions, &file.zones)?;
     let robots = robots::read(&file.robots, &zones, seed)?;
     let tasks = tasks::read(file, &zones, &robots, seed)?;
-    let names = Names::of(&robots);
+    let robots = match options.robots {
+        Some(total) => resize::fleet(file, &zones, (&robots, &tasks), total, seed)?,
+        None => robots,
+    };
+    let written = robots::names(&file.robots)?;
+    let names = Names::of(&robots).with_written(&written);
     let network = faults::network(file.network.as_ref(), file.pattern)?;
     let mut deployment = deployment::read(file, &robots, &network)?;
     deployment.config.resources = resources::read(&file.resources, &regions, &names)?;
@@ -77,11 +84,11 @@ fn build(
     if let Some(site) = site {
         chargers.extend(site.own_chargers(&chargers, &deployment.config.resources));
     }
-    Ok(Scenario {
+    let mut scenario = Scenario {
         name: file.name.clone().unwrap_or_else(|| document.stem().to_owned()),
         chargers,
         tasks,
-        reveal: reveal(file)?,
+        reveal: reveal(file, robots.len(), written.len())?,
         duration: duration(file)?,
         network,
         deployment,
@@ -92,13 +99,18 @@ fn build(
         notes: site.map(Site::notes).unwrap_or_default(),
         robots,
         floor,
-    })
+    };
+    resize::trim_faults(&mut scenario);
+    Ok(scenario)
 }
 
-fn reveal(file: &File) -> Result<Reveal, Wrong> {
+/// A pool has as many tasks for each of the `robots` as for each of the `written` ones.
+fn reveal(file: &File, robots: usize, written: usize) -> Result<Reveal, Wrong> {
     match file.pool {
         None => Ok(Reveal::Timed),
-        Some(size) if size > 0 => Ok(Reveal::Pool { size }),
+        Some(size) if size > 0 => Ok(Reveal::Pool {
+            size: size.saturating_mul(robots).div_ceil(written),
+        }),
         Some(_) => Err(Wrong::new("pool", "must be at least 1")),
     }
 }

@@ -4,6 +4,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use super::bundled::Choice;
+use super::counts::{Counts, counts};
 use crate::program::{fading, seconds, topology};
 use crate::readers::Options;
 use crate::readers::site::Additions;
@@ -12,6 +13,7 @@ use crate::scenario::TaskKind;
 use clap::{Parser, ValueEnum};
 use fleet_core::movement::PlannerSettings;
 use fleet_core::sim::{Fading, Topology};
+use fleet_files::recurrence::Timestamp;
 
 const AFTER: &str = "\
 Examples:
@@ -22,6 +24,7 @@ Examples:
   simulate --scenario robot-cloud                    another bundled scenario: servers behind an uplink
   simulate yard.toml --json --no-report              a scenario of your own, for a script
   simulate orchestrator.toml --tasks tasks.csv       the settings and a task list of a site
+  simulate yard.toml --robots 4,8 --chargers 1..3    a sweep: which of these fleets keeps up?
   simulate problem.json --duration 1000              a League of Robot Runners problem
   simulate problem.json --lockstep                   the same by the league's rules: no collisions
   simulate maze.map --robots 30 --kind delivery      tasks drawn on a MovingAI map
@@ -35,7 +38,8 @@ Exit codes:
   130  interrupted (Ctrl-C or a request to end): tables or JSON as far as it came, no report";
 
 /// The options that a run in lockstep would ignore.
-const NOT_IN_LOCKSTEP: [&str; 25] = [
+const NOT_IN_LOCKSTEP: [&str; 26] = [
+    "chargers",
     "scenario",
     "strategy",
     "allocator",
@@ -142,9 +146,16 @@ pub(crate) struct Args {
     #[arg(long, value_name = "MIN,MAX", value_parser = delays, help_heading = "Network")]
     delay: Option<(Duration, Duration)>,
 
-    /// Robots on a map or at a site (20 if nothing else tells), or the most to take from a problem.
-    #[arg(long, value_name = "COUNT", help_heading = "Problem")]
-    robots: Option<usize>,
+    /// The size of the fleet, or several to sweep: 4,8,12 or 4..8 or 10..50:10 [default: the file's, else 20].
+    ///
+    /// The groups of a scenario keep their proportions, and its pool grows with the fleet. Of a published problem, this is the
+    /// most robots to take.
+    #[arg(long, value_name = "COUNTS", value_parser = counts, help_heading = "Problem")]
+    robots: Option<Counts>,
+
+    /// Use only the first so many chargers, each for one robot at a time. Or several counts to sweep, as for --robots.
+    #[arg(long, value_name = "COUNTS", value_parser = counts, help_heading = "Problem")]
+    chargers: Option<Counts>,
 
     /// The task list of a site, as for `fleetctl submit`. Or a count: the tasks to draw on a map or at a site (100 without
     /// it), or the most to take from a problem.
@@ -181,7 +192,7 @@ pub(crate) struct Args {
     )]
     pub(crate) report: PathBuf,
 
-    /// Write no report.
+    /// Write no report, and no plot of a sweep.
     #[arg(long, help_heading = "Results")]
     pub(crate) no_report: bool,
 
@@ -228,10 +239,53 @@ pub(crate) struct Args {
     pub(crate) solution: Option<PathBuf>,
 
     #[command(flatten)]
+    pub(crate) sweep: SweepArgs,
+
+    #[command(flatten)]
     pub(crate) traffic: super::traffic::TrafficArgs,
 
     #[command(flatten)]
     pub(crate) page: super::live::LiveArgs,
+
+    /// Taken once, so that all runs of a sweep have the same day and the same rounds.
+    #[arg(skip = Timestamp::now())]
+    now: Timestamp,
+}
+
+/// The flags of a sweep.
+#[derive(clap::Args, Debug, Default, PartialEq)]
+#[command(next_help_heading = "Sweep")]
+pub(crate) struct SweepArgs {
+    /// Run each count of --robots with each of --chargers and several seeds, and name the smallest fleet that keeps up.
+    /// Several counts imply this, and so do the other options of a sweep.
+    #[arg(long, conflicts_with_all = ["live", "http", "speed", "no_open", "lockstep", "effort", "solution", "report", "events", "trace"])]
+    sweep: bool,
+
+    /// Seeds for each fleet, counted from --seed [default: 3].
+    #[arg(long, value_name = "COUNT", value_parser = clap::value_parser!(u16).range(1..=1000))]
+    pub(super) seeds: Option<u16>,
+
+    /// The orders an hour that a fleet must do. A pool has no other measure of keeping up.
+    #[arg(long, value_name = "RATE", value_parser = rate)]
+    pub(super) target: Option<f64>,
+
+    /// Share of the orders of each priority that may be late, from 0 to 1 [default: 0.05].
+    #[arg(long, value_name = "SHARE", value_parser = share)]
+    pub(super) max_late: Option<f64>,
+
+    /// Where to write the plot [default: fleet-sweep.svg].
+    #[arg(long, value_name = "FILE", value_parser = svg, conflicts_with = "no_report")]
+    plot: Option<PathBuf>,
+
+    /// Runs at a time, each with its own map in memory [default: one for each core].
+    #[arg(long, value_name = "COUNT", value_parser = clap::value_parser!(u16).range(1..=1024))]
+    pub(super) threads: Option<u16>,
+}
+
+impl SweepArgs {
+    pub(super) fn plot(&self) -> PathBuf {
+        self.plot.clone().unwrap_or_else(|| "fleet-sweep.svg".into())
+    }
 }
 
 #[derive(Clone, Debug)]
@@ -252,6 +306,30 @@ enum Kind {
 }
 
 impl Args {
+    /// Reads the command line, or ends the process.
+    pub(super) fn of_process() -> Self {
+        let args = Self::parse();
+        if args.sweep.sweep || !args.is_sweep() {
+            return args;
+        }
+        // An implied sweep has the conflicts of the flag.
+        let mut words: Vec<_> = std::env::args_os().collect();
+        words.insert(1, "--sweep".into());
+        Self::parse_from(words)
+    }
+
+    pub(super) fn is_sweep(&self) -> bool {
+        self.sweep != SweepArgs::default() || self.robot_counts().len() > 1 || self.charger_counts().len() > 1
+    }
+
+    pub(super) fn robot_counts(&self) -> &[usize] {
+        self.robots.as_ref().map_or(&[], |counts| &counts.0)
+    }
+
+    pub(super) fn charger_counts(&self) -> &[usize] {
+        self.chargers.as_ref().map_or(&[], |counts| &counts.0)
+    }
+
     pub(crate) fn options(&self) -> Options {
         let kind = match self.kind {
             Kind::Visit => TaskKind::Visit,
@@ -260,7 +338,7 @@ impl Args {
         };
         Options {
             seed: self.seed,
-            robots: self.robots,
+            robots: self.robot_counts().first().copied(),
             tasks: match self.tasks {
                 Some(Tasks::Count(count)) => Some(count),
                 _ => None,
@@ -279,6 +357,7 @@ impl Args {
             map: self.map.clone(),
             start: self.start.clone(),
             duration: self.duration,
+            now: self.now,
         }
     }
 
@@ -305,6 +384,20 @@ fn tasks(text: &str) -> Result<Tasks, String> {
         Err(_) if Path::new(text).exists() => Ok(Tasks::List(text.into())),
         Err(_) => Err("this is no count, and there is no such file: check the path".into()),
     }
+}
+
+fn rate(text: &str) -> Result<f64, String> {
+    let rate = text.parse().ok().filter(|rate| (0.01..=1e9).contains(rate));
+    rate.ok_or_else(|| format!("'{text}' is no rate: give orders an hour, such as 120"))
+}
+
+fn svg(text: &str) -> Result<PathBuf, String> {
+    let is_svg = Path::new(text)
+        .extension()
+        .is_some_and(|end| end.eq_ignore_ascii_case("svg"));
+    is_svg
+        .then(|| text.into())
+        .ok_or_else(|| "the plot is SVG: end its name with .svg".into())
 }
 
 fn share(text: &str) -> Result<f64, String> {

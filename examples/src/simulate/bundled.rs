@@ -3,7 +3,7 @@
 use clap::ValueEnum;
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 
-use crate::readers::Origin;
+use crate::readers::{Options, Origin, ReadError};
 use crate::scenario::{Bundled, Operations, Scenario, Site, read_toml};
 
 const LIFTS: (&str, &str) = ("lifts.toml", include_str!("../../scenarios/lifts.toml"));
@@ -35,9 +35,9 @@ impl Choice {
         Operations::read(name, text, scenario, site).expect("the bundled scenarios are tested")
     }
 
-    pub(super) fn read(self, seed: Option<u64>) -> (Scenario, Option<Site>) {
+    pub(super) fn read(self, options: &Options) -> Result<(Scenario, Option<Site>), ReadError> {
         if let Choice::Flat(bundled) = self {
-            return (bundled.read(seed), None);
+            return Ok((bundled.read_with(options)?, None));
         }
         let file = |name: &str| {
             let text = match name.rsplit(['/', '\\']).next() {
@@ -48,6 +48,6 @@ impl Choice {
             };
             Ok((name.to_owned(), text.into()))
         };
-        read_toml(LIFTS.0, LIFTS.1, seed, &file).expect("the bundled scenarios are tested")
+        read_toml(LIFTS.0, LIFTS.1, options, &file)
     }
 }

@@ -1,14 +1,13 @@
 //! What the command line asks to simulate.
 
-use std::time::Duration;
-
 use fleet_core::sim::Setup;
 use fleet_core::{Point, Travel};
 
 use super::args::Args;
 use super::bundled::Choice;
+use super::chargers;
 use super::traffic::Control;
-use crate::readers::{self, site};
+use crate::readers::{self, Options, site};
 use crate::run::Choices;
 use crate::scenario::{Operations, Scenario, Site};
 
@@ -19,40 +18,55 @@ pub(super) struct Input {
     /// The position of the floor's origin at the site.
     pub(super) corner: Point,
     pub(super) control: Control,
-    /// The time in which a battery charges, if the files tell it.
-    charging_time: Option<Duration>,
 }
 
 impl Input {
     /// Reads the files that `args` name. Also returns what an operator does in the run.
     pub(super) fn read(args: &Args) -> Result<(Self, Operations), Box<dyn std::error::Error>> {
-        let (mut input, operations) = Self::read_files(args)?;
+        if args.is_sweep() {
+            return Err("this is one run: only the program `simulate` sweeps several".into());
+        }
+        Self::read_with(args, &args.options(), args.charger_counts().first().copied())
+    }
+
+    /// The same with these `options`, and this number of chargers.
+    pub(super) fn read_with(
+        args: &Args,
+        options: &Options,
+        charger_count: Option<usize>,
+    ) -> Result<(Self, Operations), Box<dyn std::error::Error>> {
+        let (mut input, operations) = Self::read_files(args, options)?;
+        if let Some(count) = charger_count {
+            chargers::keep(&mut input.scenario, count)?;
+        }
         let site = input.site.as_ref();
         input.control = Control::new(&args.traffic, &operations.traffic, &mut input.scenario, site)?;
+        // Only now, since traffic control keeps idle robots off the plain chargers.
+        if charger_count.is_some() {
+            chargers::give_queues(&mut input.scenario)?;
+        }
         operations.check_ways(&input.scenario, input.control.is_on())?;
         Ok((input, operations))
     }
 
-    fn read_files(args: &Args) -> Result<(Self, Operations), Box<dyn std::error::Error>> {
-        let (options, additions) = (args.options(), args.additions());
+    fn read_files(args: &Args, options: &Options) -> Result<(Self, Operations), Box<dyn std::error::Error>> {
+        let additions = args.additions();
         let file = args.file.as_deref();
-        if let Some(path) = file.filter(|path| site::is_settings(path, &additions, &options)) {
+        if let Some(path) = file.filter(|path| site::is_settings(path, &additions, options)) {
             let site::Simulated {
                 scenario,
                 site,
                 corner,
-                charging_time,
-                traffic,
-            } = site::read(path, &additions, &options)?;
+                operations,
+            } = site::read(path, &additions, options)?;
             return Ok((
                 Input {
                     scenario,
                     site,
                     corner,
                     control: Control::None,
-                    charging_time: Some(charging_time),
                 },
-                Operations::of_traffic(traffic),
+                operations,
             ));
         }
         if additions.need_a_site() {
@@ -61,11 +75,11 @@ impl Input {
         }
         let bundled = args.scenario.unwrap_or(Choice::Flat(Default::default()));
         let (scenario, site) = match file {
-            Some(file) => readers::open_site(file, &options)?,
-            None if options.robots.is_some() || options.tasks.is_some() => {
-                return Err("--robots and --tasks are for maps and published problems: name a file".into());
+            Some(file) => readers::open_site(file, options)?,
+            None if options.tasks.is_some() => {
+                return Err("--tasks is for maps and published problems: name a file".into());
             }
-            None => bundled.read(options.seed),
+            None => bundled.read(options)?,
         };
         let operations = match file {
             Some(file) => readers::open_operations(file, &scenario, site.as_ref())?,
@@ -77,7 +91,6 @@ impl Input {
                 corner: site.as_ref().map(Site::corner).unwrap_or_default(),
                 site,
                 control: Control::None,
-                charging_time: None,
             },
             operations,
         ))
@@ -95,7 +108,6 @@ impl Input {
         if let Some(site) = &self.site {
             setup.travel = site.travel(choices.cache_bytes);
         }
-        setup.charging_time = self.charging_time.unwrap_or(setup.charging_time);
         setup
     }
 }

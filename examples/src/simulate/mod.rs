@@ -2,6 +2,8 @@
 
 mod args;
 mod bundled;
+mod chargers;
+mod counts;
 mod input;
 mod live;
 mod lockstep;
@@ -9,6 +11,7 @@ mod output;
 mod rollout;
 mod run;
 mod simulation;
+mod sweep;
 mod traffic;
 mod watch;
 
@@ -17,7 +20,6 @@ use std::sync::atomic::Ordering;
 
 use crate::program::{check_writable, errln, stop_on_signal};
 use args::Args;
-use clap::Parser;
 use input::Input;
 use run::{Failure, Run};
 pub use simulation::{Outcome, Simulation};
@@ -29,8 +31,7 @@ pub fn command() -> clap::Command {
 
 /// Runs the program with the arguments of this process.
 pub fn main() -> ExitCode {
-    let args = Args::parse();
-    match simulate(&args) {
+    match simulate(Args::of_process()) {
         Ok(code) => code,
         Err(error) => {
             errln!("error: {error}");
@@ -39,8 +40,12 @@ pub fn main() -> ExitCode {
     }
 }
 
-fn simulate(args: &Args) -> Result<ExitCode, Failure> {
+fn simulate(args: Args) -> Result<ExitCode, Failure> {
     let stop = stop_on_signal()?;
+    if args.is_sweep() {
+        return sweep::run(args, &stop);
+    }
+    let args = &args;
     if let Some(file) = args.file.as_deref().filter(|_| args.lockstep) {
         return lockstep::run(args, file, &stop);
     }

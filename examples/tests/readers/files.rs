@@ -30,9 +30,9 @@ fn without_an_extension_the_content_tells() {
 }
 
 #[test]
-fn a_scenario_says_itself_how_many_robots_it_has() {
+fn a_scenario_says_itself_how_many_tasks_it_has() {
     let options = Options {
-        robots: Some(3),
+        tasks: Some(3),
         ..Options::default()
     };
     let error = readers::open(data("small.toml"), &options)

@@ -283,8 +283,8 @@ fn options_that_make_no_sense() {
             ended.err
         );
     }
-    let ended = run("simulate", &folder, &["--robots", "3"]);
-    refused(&ended, &folder, "--robots and --tasks", "name a file");
+    let ended = run("simulate", &folder, &["--tasks", "3"]);
+    refused(&ended, &folder, "--tasks is for", "name a file");
     let ended = run("simulate", &folder, &["good.toml", "--tasks", "3"]);
     refused(&ended, &folder, "good.toml: ", "count");
 }

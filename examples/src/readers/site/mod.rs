@@ -9,6 +9,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use fleet_core::{Config, Place};
+use fleet_files::recurrence::Timestamp;
 use fleet_maps::SiteMap;
 use fleet_site::traffic::{SiteRules, TrafficTable, sizes};
 
@@ -18,7 +19,9 @@ use self::robots::Fleet;
 use self::work::Work;
 use super::source::Source;
 use super::{Options, Origin, ReadError, movingai};
-use crate::scenario::{Area, Deployment, Network, Regions, Scenario, Setting, Settings, Site, Traffic};
+use crate::scenario::{
+    Area, Deployment, Network, Operations, Regions, Scenario, Setting, Settings, Site, Traffic,
+};
 
 /// Keys that only the settings of a site have.
 const OF_SITES: [&str; 6] = ["fleet", "size", "orchestrators", "orchestrator", "link", "tls"];
@@ -33,6 +36,8 @@ pub(crate) struct Additions {
     pub(crate) start: Option<String>,
     /// The time in which rounds come due.
     pub(crate) duration: Option<Duration>,
+    /// Gives the day to times without one, and tells which round is next.
+    pub(crate) now: Timestamp,
 }
 
 /// A site, ready to be simulated.
@@ -41,8 +46,7 @@ pub(crate) struct Simulated {
     pub(crate) site: Option<Site>,
     /// The position of the floor's origin at the site.
     pub(crate) corner: fleet_core::Point,
-    pub(crate) charging_time: Duration,
-    pub(crate) traffic: Traffic,
+    pub(crate) operations: Operations,
 }
 
 impl Additions {
@@ -99,7 +103,7 @@ pub(crate) fn read(path: &Path, additions: &Additions, options: &Options) -> Res
     }
     let mut notes = plane.notes();
     let robots = fleet.robots(options.robots, &plane, &regions, area.clone(), seed)?;
-    let (robots, footprints): (Vec<_>, _) = robots.into_iter().unzip();
+    let (robots, footprints, bodies): (Vec<_>, Vec<_>, Vec<_>) = robots.into_iter().collect();
     let mut tasks = work.tasks(&plane, &regions, &robots)?;
     if let Some(count) = options.tasks.or(work.is_none().then_some(movingai::TASKS)) {
         notes.push(format!(
@@ -137,8 +141,7 @@ pub(crate) fn read(path: &Path, additions: &Additions, options: &Options) -> Res
         scenario,
         site: plane.site,
         corner: plane.corner,
-        charging_time: fleet.charging_time,
-        traffic,
+        operations: Operations::of_site(traffic, bodies),
     })
 }
 

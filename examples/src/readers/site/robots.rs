@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 use std::path::PathBuf;
-use std::time::Duration;
 
 use fleet_core::movement::Footprint;
+use fleet_core::sim::BodyModel;
 use fleet_core::{NodeId, Place, Point, RobotId};
 use fleet_maps::SiteMap;
 use fleet_site::settings::RobotTable;
@@ -12,17 +12,15 @@ use fleet_site::{Wrong, names};
 
 use super::file::File;
 use super::plane::Plane;
-use crate::readers::{NO_ROBOTS, Origin, ReadError, movingai};
-use crate::scenario::{Area, NamedRobot, Regions, generator};
-
-/// The most robots of a run.
-const MOST: usize = 100_000;
+use crate::readers::{Origin, ReadError, fleet_size, movingai};
+use crate::scenario::{Area, NamedRobot, OwnBody, Regions, generator};
 
 /// The `[robot]` of one file.
 struct Described {
     table: RobotTable,
     /// Where the file puts the robot, if it does.
     start: Option<Point>,
+    body: OwnBody,
     origin: Origin,
 }
 
@@ -31,8 +29,6 @@ pub(super) struct Fleet {
     /// The number of robots that the files ask for, if they do.
     count: Option<usize>,
     orchestrators: Vec<NodeId>,
-    /// That of the first robot with a battery: the simulator has one for all.
-    pub(super) charging_time: Duration,
 }
 
 impl Fleet {
@@ -49,6 +45,9 @@ impl Fleet {
         };
         let orchestrators = site.settings.config.witnesses.clone();
         let (mut described, mut taken) = (Vec::new(), BTreeSet::from_iter(orchestrators.iter().copied()));
+        // One kind of robot without inertia would flatter itself beside the others.
+        let mut tables = files.iter().map(|file| &file.settings.robot);
+        let brakes = tables.any(|table| table.acceleration.or(table.turning_rate).is_some());
         for file in files {
             let (fleet, theirs) = (&site.settings.fleet, &file.settings.fleet);
             if file.written.fleet.is_some() && site.written.fleet.is_some() && fleet != theirs {
@@ -62,14 +61,11 @@ impl Fleet {
             described.push(Described {
                 table: file.settings.robot.clone(),
                 start,
+                body: body(file, brakes).map_err(|wrong| file.wrong(wrong))?,
                 origin: file.origin("robot"),
             });
         }
         let are_named = described.iter().all(|one| one.table.id.is_some());
-        let charged = files
-            .iter()
-            .find(|file| file.settings.robot.battery.is_some())
-            .unwrap_or(site);
         Ok(Fleet {
             count: match site.settings.size {
                 _ if are_named => Some(described.len()),
@@ -78,10 +74,6 @@ impl Fleet {
             },
             described,
             orchestrators,
-            charging_time: charged
-                .settings
-                .charging_time()
-                .map_err(|wrong| charged.wrong(wrong))?,
         })
     }
 
@@ -100,20 +92,12 @@ impl Fleet {
         regions: &Regions<'_>,
         area: Area,
         seed: u64,
-    ) -> Result<Vec<(NamedRobot, Footprint)>, ReadError> {
-        let count = count.or(self.count).unwrap_or(movingai::ROBOTS);
-        let refused = |message: &str| Err(Origin::file("--robots").wrong(message));
-        match count {
-            0 => return refused(NO_ROBOTS),
-            count if count > MOST => {
-                return refused(&format!(
-                    "{count} robots are more than the {MOST} that are simulated"
-                ));
-            }
-            count if count < self.described.len() => {
-                return refused("is less than the number of robots' files: leave it out");
-            }
-            _ => {}
+    ) -> Result<Vec<(NamedRobot, Footprint, OwnBody)>, ReadError> {
+        let count = fleet_size(count.or(self.count).unwrap_or(movingai::ROBOTS))?;
+        if count < self.described.len() {
+            return Err(
+                Origin::file("--robots").wrong("is less than the number of robots' files: leave it out")
+            );
         }
         let mut models: Vec<&Described> = self
             .described
@@ -145,7 +129,7 @@ impl Fleet {
             let footprint = table
                 .footprint(Footprint::new())
                 .map_err(|error| wrong(error.to_string()))?;
-            robots.push((NamedRobot { name, robot }, footprint));
+            robots.push((NamedRobot { name, robot }, footprint, one.body));
         }
         Ok(robots)
     }
@@ -167,6 +151,14 @@ impl Fleet {
             .map(|k| format!("robot-{k}"))
             .filter(move |name| !taken.contains(name))
     }
+}
+
+fn body(file: &File, brakes: bool) -> Result<OwnBody, Wrong> {
+    let dynamics = brakes.then(|| file.settings.robot.dynamics()).transpose()?;
+    Ok(OwnBody {
+        charging_time: Some(file.settings.charging_time()?),
+        model: dynamics.map(BodyModel::new),
+    })
 }
 
 /// Checks the robot of `file`, and adds its name to those that are `taken`. Returns where it starts, if the file says so.

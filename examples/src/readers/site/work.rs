@@ -54,7 +54,7 @@ impl Work {
         has_robot: &dyn Fn(&str) -> bool,
     ) -> Result<Self, ReadError> {
         let rounds = Round::all(&file.settings, map).map_err(|wrong| file.wrong(wrong))?;
-        let (zone, now) = (&file.settings.zone, Timestamp::now());
+        let (zone, now) = (&file.settings.zone, additions.now);
         let start = additions
             .start
             .as_ref()

@@ -92,6 +92,7 @@ pub(super) struct RobotsKeys {
     #[serde(default)]
     pub(super) capacity: Vec<f64>,
     pub(super) battery: Option<BatteryKeys>,
+    pub(super) charging_time: Option<f64>,
     pub(super) radius: Option<f64>,
     pub(super) loaded_radius: Option<f64>,
     pub(super) dock: Option<f64>,

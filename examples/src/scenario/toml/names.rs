@@ -5,17 +5,29 @@ use fleet_core::RobotId;
 use crate::scenario::{NamedRobot, Wrong};
 
 /// Robots by their names.
-pub(super) struct Names<'r>(BTreeMap<&'r str, RobotId>);
+pub(super) struct Names<'r> {
+    ids: BTreeMap<&'r str, RobotId>,
+    present: Vec<RobotId>,
+}
 
 impl<'r> Names<'r> {
     pub(super) fn of(robots: &'r [NamedRobot]) -> Self {
         let pair = |named: &'r NamedRobot| (named.name.as_str(), named.robot.id());
-        Names(robots.iter().map(pair).collect())
+        let ids: BTreeMap<_, _> = robots.iter().map(pair).collect();
+        let present = ids.values().copied().collect();
+        Names { ids, present }
     }
 
-    /// All of them.
+    /// Adds the robots as the file has them. It may name those that a smaller fleet lacks.
+    pub(super) fn with_written(mut self, written: &'r [(String, RobotId)]) -> Self {
+        self.ids
+            .extend(written.iter().map(|(name, id)| (name.as_str(), *id)));
+        self
+    }
+
+    /// All robots of the run.
     pub(super) fn all(&self) -> Vec<RobotId> {
-        self.0.values().copied().collect()
+        self.present.clone()
     }
 
     /// The robots of the list `key`, which must name none twice.
@@ -33,7 +45,7 @@ impl<'r> Names<'r> {
     }
 
     pub(super) fn robot(&self, key: &str, name: &str) -> Result<RobotId, Wrong> {
-        let id = self.0.get(name).copied();
+        let id = self.ids.get(name).copied();
         id.ok_or_else(|| Wrong::new(key, format_args!("there is no robot {name:?}")))
     }
 }

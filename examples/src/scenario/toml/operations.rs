@@ -9,10 +9,10 @@ use super::document::Document;
 use super::keys::File;
 use super::names::Names;
 use super::vehicles::Vehicles;
-use super::{bodies, robots, rollout, traffic, values};
+use super::{bodies, resize, robots, rollout, traffic, values};
 use crate::readers::settings::Tables;
 use crate::readers::{Origin, ReadError};
-use crate::scenario::{Regions, Scenario, Site, Traffic, Wrong};
+use crate::scenario::{OwnBody, Regions, Scenario, Site, Traffic, Wrong};
 
 #[derive(Clone, Default)]
 pub(crate) struct Operations {
@@ -20,7 +20,9 @@ pub(crate) struct Operations {
     rollout: Option<UpdateSetup>,
     rescue: Option<std::time::Duration>,
     pub(crate) traffic: Traffic,
-    bodies: Option<BodyModel>,
+    pub(crate) bodies: Option<BodyModel>,
+    /// By robot. Empty for a map or a published problem.
+    pub(crate) own_bodies: Vec<OwnBody>,
     vehicles: Option<Vehicles>,
     blockers: Vec<Blocker>,
     /// When the last of these comes or goes.
@@ -35,8 +37,10 @@ struct Change {
 }
 
 impl Operations {
-    pub(crate) fn of_traffic(traffic: Traffic) -> Self {
+    pub(crate) fn of_site(traffic: Traffic, own_bodies: Vec<OwnBody>) -> Self {
         Operations {
+            bodies: own_bodies.iter().find_map(|body| body.model),
+            own_bodies,
             traffic,
             ..Operations::default()
         }
@@ -49,8 +53,12 @@ impl Operations {
         scenario: &Scenario,
         site: Option<&Site>,
     ) -> Result<Self, ReadError> {
-        let (document, names) = (Document::parse(name, text)?, Names::of(&scenario.robots));
+        let document = Document::parse(name, text)?;
         let file: File = document.deserialize()?;
+        let written = robots::names(&file.robots).map_err(|wrong| document.wrong(wrong))?;
+        let names = Names::of(&scenario.robots).with_written(&written);
+        let sizes =
+            resize::shares(&file.robots, scenario.robots.len()).map_err(|wrong| document.wrong(wrong))?;
         let vehicles = file.vda5050.as_ref().map(|keys| {
             let vehicles = Vehicles::read(keys, &names, document.origin("vda5050"));
             let vehicles = vehicles.map_err(|wrong| wrong.within("vda5050"))?;
@@ -80,12 +88,14 @@ impl Operations {
             bodies: model.map_err(|wrong| document.wrong(wrong.within("bodies")))?,
             blockers: blockers.map_err(|wrong| document.wrong(wrong))?,
             last_blocker: bodies::last_change(&file.pallet, &file.person),
+            own_bodies: robots::bodies(&file.robots, &sizes).map_err(|wrong| document.wrong(wrong))?,
             vehicles,
             changes,
             rollout,
             rescue,
             traffic: Traffic {
-                footprints: robots::footprints(&file.robots).map_err(|wrong| document.wrong(wrong))?,
+                footprints: robots::footprints(&file.robots, &sizes)
+                    .map_err(|wrong| document.wrong(wrong))?,
                 ..traffic.unwrap_or_default()
             },
         })
@@ -106,6 +116,14 @@ impl Operations {
             sim.set_footprint(named.robot.id(), *footprint);
         }
         self.bodies.into_iter().for_each(|model| sim.set_bodies(model));
+        for (named, body) in scenario.robots.iter().zip(&self.own_bodies) {
+            if let Some(model) = body.model {
+                sim.set_body(named.robot.id(), model);
+            }
+            if let Some(time) = body.charging_time {
+                sim.set_charging_time(named.robot.id(), time);
+            }
+        }
         self.blockers
             .into_iter()
             .for_each(|blocker| sim.add_blocker(blocker));

@@ -8,11 +8,9 @@ use rand::rngs::Xoshiro256PlusPlus;
 use super::floor::{Zones, place};
 use super::keys::{BatteryKeys, RobotsKeys};
 use super::values::{self, At, Spot};
+use crate::readers::MOST_ROBOTS;
 use crate::scenario::random::between;
-use crate::scenario::{NamedRobot, Wrong, generator};
-
-/// Robots of a scenario file.
-const ROBOTS: usize = 100_000;
+use crate::scenario::{NamedRobot, OwnBody, Wrong, generator};
 
 pub(super) fn read(groups: &[RobotsKeys], zones: &Zones<'_>, seed: u64) -> Result<Vec<NamedRobot>, Wrong> {
     let (mut robots, mut names) = (Vec::new(), BTreeSet::new());
@@ -37,8 +35,45 @@ pub(super) fn read(groups: &[RobotsKeys], zones: &Zones<'_>, seed: u64) -> Resul
     Ok(robots)
 }
 
-/// The footprint of each robot of groups that were [read].
-pub(super) fn footprints(groups: &[RobotsKeys]) -> Result<Vec<Footprint>, Wrong> {
+/// The names and ids of the robots of groups that were [read].
+pub(super) fn names(groups: &[RobotsKeys]) -> Result<Vec<(String, RobotId)>, Wrong> {
+    let mut all = Vec::new();
+    for group in groups {
+        let (count, before) = (size(group)?, all.len());
+        for k in 0..count {
+            all.push((name(group, count, k, before)?, id(before + k)));
+        }
+    }
+    Ok(all)
+}
+
+const fn id(index: usize) -> RobotId {
+    RobotId::from_u128(1 + index as u128)
+}
+
+/// The body of each robot, if the groups have these `sizes`.
+pub(super) fn bodies(groups: &[RobotsKeys], sizes: &[usize]) -> Result<Vec<OwnBody>, Wrong> {
+    let mut all = Vec::new();
+    for (k, group) in groups.iter().enumerate() {
+        let key = format!("robots[{k}].charging_time");
+        let charging_time = match group.charging_time {
+            Some(_) if group.battery.is_none() => return Err(Wrong::new(key, "needs a `battery`: give one")),
+            Some(0.0) => return Err(Wrong::new(key, "must be greater than zero")),
+            time => time.map(|time| values::seconds(&key, time)).transpose()?,
+        };
+        all.extend(std::iter::repeat_n(
+            OwnBody {
+                charging_time,
+                model: None,
+            },
+            sizes[k],
+        ));
+    }
+    Ok(all)
+}
+
+/// The footprint of each robot, if the groups have these `sizes`.
+pub(super) fn footprints(groups: &[RobotsKeys], sizes: &[usize]) -> Result<Vec<Footprint>, Wrong> {
     let mut all = Vec::new();
     for (k, group) in groups.iter().enumerate() {
         let mut keys = RobotTable::default();
@@ -52,7 +87,7 @@ pub(super) fn footprints(groups: &[RobotsKeys]) -> Result<Vec<Footprint>, Wrong>
         };
         all.extend(std::iter::repeat_n(
             keys.footprint(Footprint::new()).map_err(wrong)?,
-            size(group)?,
+            sizes[k],
         ));
     }
     Ok(all)
@@ -65,19 +100,19 @@ fn read_group(
     before: usize,
 ) -> Result<Vec<NamedRobot>, Wrong> {
     let count = size(group)?;
-    values::count("count", before + count, ROBOTS)?;
+    values::count("count", before + count, MOST_ROBOTS)?;
     let places = places(group, zones, rng, count)?;
     let one = |(k, point)| {
         Ok(NamedRobot {
             name: name(group, count, k, before)?,
-            robot: robot(group, rng, RobotId::from_u128(1 + (before + k) as u128), point)?,
+            robot: robot(group, rng, id(before + k), point)?,
         })
     };
     places.into_iter().enumerate().map(one).collect()
 }
 
 /// How many robots the group has: as many as places are listed, unless it says so.
-fn size(group: &RobotsKeys) -> Result<usize, Wrong> {
+pub(super) fn size(group: &RobotsKeys) -> Result<usize, Wrong> {
     match (&group.at, group.count) {
         (At::Spots(spots), Some(count)) if spots.len() != count => Err(Wrong::new(
             "at",
@@ -116,7 +151,12 @@ fn name(group: &RobotsKeys, count: usize, k: usize, before: usize) -> Result<Str
     values::name("name", &full)
 }
 
-fn robot(group: &RobotsKeys, rng: &mut Xoshiro256PlusPlus, id: RobotId, at: Point) -> Result<Robot, Wrong> {
+pub(super) fn robot(
+    group: &RobotsKeys,
+    rng: &mut Xoshiro256PlusPlus,
+    id: RobotId,
+    at: Point,
+) -> Result<Robot, Wrong> {
     let speed = values::span("speed", group.speed, f64::MIN, limits::SPEED)?;
     let battery = group
         .battery

@@ -57,7 +57,10 @@ impl Vehicles {
 
     /// Refuses what the run would get wrong or ignore.
     pub(super) fn check(&self, file: &File, scenario: &Scenario, site: Option<&Site>) -> Result<(), Wrong> {
-        let are_all = self.robots.len() == scenario.robots.len();
+        let are_all = scenario
+            .robots
+            .iter()
+            .all(|named| self.robots.contains(&named.robot.id()));
         let has_levels = site.is_some_and(|site| site.levels().len() > 1);
         let clashes = [
             (

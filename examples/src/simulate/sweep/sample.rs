@@ -1,0 +1,180 @@
+//! One run of a sweep, and what is kept of it.
+
+use std::fmt;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
+
+use fleet_core::sim::Sim;
+use fleet_live::run::Tasks;
+use serde::Serialize;
+
+use crate::readers::Options;
+use crate::report::Report;
+use crate::run;
+use crate::scenario::{OwnBody, Scenario};
+use crate::simulate::args::Args;
+use crate::simulate::figures::Figures;
+use crate::simulate::input::Input;
+use crate::simulate::run::{Failure, Run};
+
+/// What a site buys. Fewer robots count before fewer chargers.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+pub(super) struct Size {
+    pub(super) robots: usize,
+    /// `None` for the chargers as the files have them.
+    pub(super) chargers: Option<usize>,
+}
+
+impl fmt::Display for Size {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let chargers = self
+            .chargers
+            .map(|count| format!(" and {}", counted(count, "charger")));
+        write!(
+            f,
+            "{}{}",
+            counted(self.robots, "robot"),
+            chargers.unwrap_or_default()
+        )
+    }
+}
+
+pub(super) fn counted(count: usize, thing: &str) -> String {
+    format!("{count} {thing}{}", if count == 1 { "" } else { "s" })
+}
+
+#[derive(Clone, Copy)]
+pub(super) struct Case {
+    pub(super) size: Size,
+    pub(super) seed: u64,
+}
+
+#[derive(Serialize)]
+pub(super) struct Sample {
+    seed: u64,
+    pub(super) tasks: Tasks,
+    pub(super) makespan: f64,
+    /// The mean seconds from the arrival of an order to its end.
+    pub(super) mean_flowtime: f64,
+    pub(super) ran_empty: usize,
+    /// The orders that had arrived by the end.
+    pub(super) arrived: usize,
+    /// See [`least_backlog`].
+    pub(super) least_backlog: [usize; 2],
+    /// The share of the energy used that was never charged back.
+    pub(super) from_first_charge: f64,
+    #[serde(flatten)]
+    pub(super) figures: Figures,
+}
+
+impl Sample {
+    /// Runs `case`. `None` after `stop`.
+    pub(super) fn take(
+        args: &Args,
+        Case { size, seed }: Case,
+        stop: &AtomicBool,
+    ) -> Result<Option<Self>, Failure> {
+        let mut stop = || stop.load(Ordering::Relaxed);
+        if stop() {
+            return Ok(None);
+        }
+        let options = Options {
+            seed: Some(seed),
+            robots: Some(size.robots),
+            ..args.options()
+        };
+        let (input, operations) = Input::read_with(args, &options, size.chargers)?;
+        let scenario = &input.scenario;
+        if scenario.robots.len() < size.robots {
+            return Err(format!("the problem has only {}", counted(scenario.robots.len(), "robot")).into());
+        }
+        let choices = args.choices().or_scenario(scenario)?;
+        let (setup, bodies) = (input.setup(&choices), operations.own_bodies.clone());
+        let charging_time = setup.charging_time;
+        let run = Run::new(args, &input, operations, setup, None)?.go(&mut stop)?;
+        if run.interrupted {
+            return Ok(None);
+        }
+        let (summary, recorder) = (run.summary(&input, &choices), &run.watcher.recorder);
+        let orders = orders(
+            &run::report(scenario, recorder, &run.sim, &summary),
+            summary.duration,
+        );
+        let (figures, owed) = (
+            run.figures(&input),
+            charging_owed(scenario, &run.sim, &bodies, charging_time),
+        );
+        Ok(Some(Sample {
+            seed,
+            tasks: summary.tasks,
+            makespan: summary.makespan,
+            mean_flowtime: summary.flowtime.mean,
+            ran_empty: run::results(&summary, recorder, &run.sim).ran_empty.unwrap_or(0),
+            arrived: orders.len(),
+            least_backlog: least_backlog(&orders),
+            from_first_charge: owed / (owed + figures.robot_time.charging).max(1.0),
+            figures,
+        }))
+    }
+
+    /// Of the orders with a due time, if there are any.
+    pub(super) fn late_share(&self) -> Option<f64> {
+        let classes = || self.figures.lateness.iter();
+        let (late, due): (usize, usize) = (
+            classes().map(|it| it.late).sum(),
+            classes().map(|it| it.due).sum(),
+        );
+        (due > 0).then(|| late as f64 / due as f64)
+    }
+
+    /// The seconds of all robots, by what they did.
+    pub(super) fn time(&self) -> [(&'static str, f64); 7] {
+        let time = &self.figures.robot_time;
+        [
+            ("work", time.work),
+            ("driving", time.driving),
+            ("braking and turning", time.braking_and_turning),
+            ("waiting", time.waiting),
+            ("charging", time.charging),
+            ("idle", time.idle),
+            ("broken", time.broken),
+        ]
+    }
+}
+
+/// When each order arrived and ended, the first arrival first.
+fn orders(report: &Report, end: f64) -> Vec<[f64; 2]> {
+    let times = report.tasks.iter().filter_map(|task| {
+        let arrival = task.submitted?.max(task.release.unwrap_or(0.0));
+        (arrival <= end).then(|| [arrival, task.finished.unwrap_or(f64::INFINITY).max(arrival)])
+    });
+    let mut orders: Vec<_> = times.collect();
+    orders.sort_by(|a, b| a[0].total_cmp(&b[0]));
+    orders
+}
+
+/// The fewest earlier orders that an arriving one finds open: among the second fifth of the orders, and among the last.
+///
+/// The backlog at two fixed moments would tell more of chance and of waves than of the fleet. Its low points rise only if the
+/// fleet does not catch up.
+fn least_backlog(orders: &[[f64; 2]]) -> [usize; 2] {
+    let mut ends: Vec<f64> = orders.iter().map(|[_, end]| *end).collect();
+    ends.sort_by(f64::total_cmp);
+    let open = |[now, _]: &[f64; 2]| {
+        orders.partition_point(|[arrival, _]| arrival < now) - ends.partition_point(|end| end < now)
+    };
+    [1, 4].map(|k| {
+        let fifth = &orders[orders.len() * k / 5..orders.len() * (k + 1) / 5];
+        fifth.iter().map(open).min().unwrap_or(0)
+    })
+}
+
+/// The seconds of charging that would give the fleet the charge with which it began.
+fn charging_owed(scenario: &Scenario, sim: &Sim, bodies: &[OwnBody], usual: Duration) -> f64 {
+    let robots = scenario.robots.iter().zip(sim.robots()).zip(bodies);
+    let owed = robots.filter_map(|((named, now), body)| {
+        let used = named.robot.battery()?.level() - now.charge?;
+        Some(used * body.charging_time.unwrap_or(usual).as_secs_f64())
+    });
+    owed.fold(0.0, |sum, seconds| sum + seconds).max(0.0)
+}
