@@ -104,6 +104,14 @@ pub struct TimedTask {
     pub name: String,
 }
 
+impl TimedTask {
+    /// When the task is both submitted and released.
+    pub(crate) fn arrival(&self) -> Duration {
+        let release = self.task.release().unwrap_or_default();
+        self.at.max(release.since(fleet_core::UtcTime::from_micros(0)))
+    }
+}
+
 /// When tasks become known.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Reveal {

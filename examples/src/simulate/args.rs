@@ -38,7 +38,8 @@ Exit codes:
   130  interrupted (Ctrl-C or a request to end): tables or JSON as far as it came, no report";
 
 /// The options that a run in lockstep would ignore.
-const NOT_IN_LOCKSTEP: [&str; 26] = [
+const NOT_IN_LOCKSTEP: [&str; 27] = [
+    "at_release",
     "chargers",
     "scenario",
     "strategy",
@@ -161,6 +162,10 @@ pub(crate) struct Args {
     /// it), or the most to take from a problem.
     #[arg(long, value_name = "FILE|COUNT", value_parser = tasks, help_heading = "Problem")]
     tasks: Option<Tasks>,
+
+    /// Submit each task only at its release, so that no robot can set out for it before.
+    #[arg(long, help_heading = "Problem")]
+    pub(super) at_release: bool,
 
     /// What tasks are drawn on a .map.
     #[arg(long, value_enum, default_value_t = Kind::Visit, help_heading = "Problem")]

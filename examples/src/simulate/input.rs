@@ -9,7 +9,7 @@ use super::chargers;
 use super::traffic::Control;
 use crate::readers::{self, Options, site};
 use crate::run::Choices;
-use crate::scenario::{Operations, Scenario, Site};
+use crate::scenario::{Operations, Reveal, Scenario, Site};
 
 /// A scenario, and what a run needs beside it.
 pub(super) struct Input {
@@ -36,6 +36,9 @@ impl Input {
         charger_count: Option<usize>,
     ) -> Result<(Self, Operations), Box<dyn std::error::Error>> {
         let (mut input, operations) = Self::read_files(args, options)?;
+        if args.at_release {
+            submit_at_release(&mut input.scenario)?;
+        }
         if let Some(count) = charger_count {
             chargers::keep(&mut input.scenario, count)?;
         }
@@ -110,4 +113,15 @@ impl Input {
         }
         setup
     }
+}
+
+fn submit_at_release(scenario: &mut Scenario) -> Result<(), &'static str> {
+    if scenario.reveal != Reveal::Timed {
+        return Err("--at-release: tasks become known as the pool empties: leave this or the `pool` out");
+    }
+    for timed in &mut scenario.tasks {
+        timed.at = timed.arrival();
+    }
+    scenario.tasks.sort_by_key(|timed| timed.at);
+    Ok(())
 }

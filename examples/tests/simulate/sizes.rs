@@ -20,7 +20,7 @@ task = [{ name = 'own', stops = [[3, 3]], robot = 'fork-2' }]
 tasks = [{ count = 8 }, { count = 2, needs = ['lift'] }]
 breakdown = [{ robot = 'cart-4', at = 5, repair_after = 5 }]
 partition = [{ from = 1, until = 2, robots = ['cart-3'] }, { from = 3, until = 4, robots = 'all' }]
-settings = [{ at = 2, robots.cart-2.charge_below = 0.3 }]
+settings = [{ at = 2, robot.cart-2.charge_below = 0.3 }]
 ";
 const LOW: &str = "battery = { capacity = 1000, level = 0.1 }";
 
@@ -187,4 +187,21 @@ fn each_robot_of_a_site_brakes_as_its_file_says() {
     // Starting and stopping cost the speed divided by the acceleration.
     let lost = end("acceleration = 2.0", "acceleration = 0.1") - end("", "");
     assert!((lost - 10.0).abs() < 0.5, "{lost}");
+}
+
+#[test]
+fn nobody_sets_out_for_an_order_that_is_not_known_yet() {
+    let list = "id,x,y,release,after\na,0,0,06:00,\nb,30,0,06:02,\nc,30,0,,b\n";
+    let folder = files(
+        "release",
+        &[("site.toml", "[robot]\nid = 'a'\nat = [0, 0]"), ("t.csv", list)],
+    );
+    for (flag, expected) in [("", 120.0), (" --at-release", 150.0)] {
+        let summary = json(&folder, &format!("site.toml --tasks t.csv{flag}"));
+        let end = summary["makespan"].as_f64().unwrap();
+        assert!(
+            summary["tasks"]["done"] == 3 && (end - expected).abs() < 10.0,
+            "{flag}: {end}"
+        );
+    }
 }

@@ -1,6 +1,5 @@
 //! What it means to keep up.
 
-use fleet_core::UtcTime;
 use serde::Serialize;
 
 use super::sample::{Sample, counted};
@@ -175,19 +174,12 @@ fn demand(scenario: &Scenario, duration: f64) -> Demand {
     }
 }
 
-fn seconds(moment: UtcTime) -> f64 {
-    moment.as_micros() as f64 / 1e6
-}
-
 fn arrival(timed: &TimedTask) -> f64 {
-    timed
-        .task
-        .release()
-        .map_or(0.0, seconds)
-        .max(timed.at.as_secs_f64())
+    timed.arrival().as_secs_f64()
 }
 
 /// The seconds that an order is given.
 fn allowed(timed: &TimedTask) -> Option<f64> {
-    Some(seconds(timed.task.due().or(timed.task.deadline())?) - arrival(timed))
+    let due = timed.task.due().or(timed.task.deadline())?;
+    Some(due.as_micros() as f64 / 1e6 - arrival(timed))
 }

@@ -46,7 +46,13 @@ impl Plan {
                 cases.extend(seeds.iter().map(|&seed| Case { size, seed }));
             }
         }
+        let is_foreseen = args.additions().task_list.is_some()
+            && scenario
+                .tasks
+                .iter()
+                .any(|timed| timed.at.is_zero() && !timed.arrival().is_zero());
         let cautions = [
+            is_foreseen.then_some("The fleet knows all orders from the start. If yours will not, add --at-release."),
             (!input.control.is_on()).then_some("Robots pass through each other, so nothing jams. On a map, add --traffic."),
             (!brakes).then_some("Robots stop and turn instantly. Give a site's robots an `acceleration`, or a scenario `[bodies]`."),
         ];

@@ -6,6 +6,7 @@ use super::criterion::{Demand, percent};
 use super::plan::Plan;
 use super::row::{Row, Spread};
 use super::sample::{Sample, Size};
+use crate::simulate::figures::RELEASE;
 
 /// A fleet that does this share of the best rate is as good as the best.
 const NEARLY: f64 = 0.95;
@@ -150,7 +151,10 @@ fn missed(row: &Row) -> Option<String> {
 /// What keeps the site from doing more than `best`. That shows most in the largest fleet.
 fn limit(best: &Row, rows: &[Row]) -> Vec<String> {
     let row = rows.iter().rfind(|row| row.error.is_none()).unwrap_or(best);
-    let (costs, is_larger) = (row.costs(), row.size.robots > best.size.robots);
+    let is_larger = row.size.robots > best.size.robots;
+    // A robot that is early for an order has time to spare.
+    let (early, costs): (Vec<_>, Vec<_>) = row.costs().into_iter().partition(|it| it.place == RELEASE);
+    let early: f64 = early.iter().map(|it| it.share).sum();
     let of_kind = |kind: &str| {
         costs
             .iter()
@@ -164,7 +168,7 @@ fn limit(best: &Row, rows: &[Row]) -> Vec<String> {
             .then(a.share.total_cmp(&b.share))
     });
     let advice = match worst
-        .filter(|_| row.share("waiting") >= CHOKED)
+        .filter(|_| row.share("waiting") - early >= CHOKED)
         .map(|cost| (cost.kind, cost.place))
     {
         Some(("charger", _)) => "The chargers are the limit: try more, or faster ones.".into(),
@@ -176,7 +180,7 @@ fn limit(best: &Row, rows: &[Row]) -> Vec<String> {
         }
         Some(("passage", place)) => format!("The limit is {place}: widen it, or add another way."),
         Some((_, place)) => format!("Robots hold each other up, most of all: {place}."),
-        None if row.share("idle") >= IDLE => {
+        None if row.share("idle") + early >= IDLE => {
             "Robots are often idle, so look at the orders: their peaks, their due times, and who can do them."
                 .into()
         }
