@@ -4,6 +4,7 @@ mod args;
 mod bundled;
 mod chargers;
 mod counts;
+mod figures;
 mod input;
 mod live;
 mod lockstep;
