@@ -7,6 +7,8 @@ use crate::simulate::input::Input;
 
 /// A passage whose ends are closer than this many metres is named by its middle.
 const SHORT: f64 = 5.0;
+/// The name of the wait of a robot that is early.
+pub(crate) const RELEASE: &str = "release of orders";
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(super) enum Cause {
@@ -103,7 +105,7 @@ impl Cause {
                 format!("broken robot {}", input.scenario.robots[robot].name),
             ),
             Cause::Obstacle(point) => ("other", format!("obstacle near {}", at(point))),
-            Cause::Release => ("other", "release of orders".into()),
+            Cause::Release => ("other", RELEASE.into()),
             Cause::Team => ("other", "rest of the team".into()),
             Cause::NoWay => ("other", "no way to the goal".into()),
             Cause::Fleet => ("other", "answers of the fleet".into()),

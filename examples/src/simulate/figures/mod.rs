@@ -12,6 +12,7 @@ use fleet_core::sim::Sim;
 use fleet_live::run::{Lateness, Throughput};
 use serde::Serialize;
 
+pub(super) use self::cause::RELEASE;
 pub(super) use self::unfinished::{Group, Unfinished};
 pub(super) use self::waits::Waits;
 use super::input::Input;

@@ -181,5 +181,5 @@ fn arrival(timed: &TimedTask) -> f64 {
 /// The seconds that an order is given.
 fn allowed(timed: &TimedTask) -> Option<f64> {
     let due = timed.task.due().or(timed.task.deadline())?;
-    Some(due.as_micros() as f64 / 1e6 - arrival(timed))
+    Some(due.as_secs_f64() - arrival(timed))
 }

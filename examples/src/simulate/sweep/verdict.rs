@@ -220,7 +220,12 @@ fn cautions(plan: &Plan, best: &Row, rows: &[Row]) -> impl Iterator<Item = Strin
         .iter()
         .find(|row| is_pool && row.runs.iter().any(|run| run.tasks.submitted == run.tasks.total));
     let is_short = best.runs.iter().any(|run| run.arrived < FEW.min(run.tasks.total));
+    let mut rates = rows
+        .iter()
+        .flat_map(|row| &row.runs)
+        .map(|run| run.figures.throughput);
     let all = [
+        rates.any(|rate| rate.until <= rate.warm_up).then(|| "A run ended within its warm-up, so its rate is 0. Give a shorter --warm-up.".into()),
         stored.map(|it| format!("{:.0} % of the energy was never charged back. A longer shift may need more chargers and robots.", it.mean * 100.0)),
         dry.map(|row| format!("With {} the pool ran out of orders, which lowers the rate. Give it more.", row.size)),
         is_short.then(|| format!("Fewer than {FEW} orders arrived in a run. Give a longer --duration.")),
