@@ -1,5 +1,7 @@
 //! What the command line asks to simulate.
 
+use std::collections::BTreeMap;
+
 use fleet_core::sim::Setup;
 use fleet_core::{Point, Travel};
 
@@ -115,13 +117,27 @@ impl Input {
     }
 }
 
+/// The fleet refuses a task that names an unknown one. So none comes before its predecessors or its team.
 fn submit_at_release(scenario: &mut Scenario) -> Result<(), &'static str> {
     if scenario.reveal != Reveal::Timed {
         return Err("--at-release: tasks become known as the pool empties: leave this or the `pool` out");
     }
-    for timed in &mut scenario.tasks {
+    let (tasks, mut followers) = (&mut scenario.tasks, BTreeMap::<_, Vec<usize>>::new());
+    for (k, timed) in tasks.iter_mut().enumerate() {
         timed.at = timed.arrival();
+        for named in timed.task.after().iter().chain(timed.task.team()) {
+            followers.entry(*named).or_default().push(k);
+        }
     }
-    scenario.tasks.sort_by_key(|timed| timed.at);
+    // From the latest task on, so that each needs to pass its time on only once.
+    let mut next: Vec<usize> = (0..tasks.len()).collect();
+    next.sort_by_key(|k| tasks[*k].at);
+    while let Some(k) = next.pop() {
+        for follower in followers.remove(&tasks[k].task.id()).unwrap_or_default() {
+            tasks[follower].at = tasks[follower].at.max(tasks[k].at);
+            next.push(follower);
+        }
+    }
+    tasks.sort_by_key(|timed| timed.at);
     Ok(())
 }

@@ -147,7 +147,8 @@ fn each_kind_of_robot_has_its_own_charging_time() {
     let seconds = json(&folder, "s.toml")["robot_time"]["charging"]
         .as_f64()
         .unwrap();
-    assert!((seconds - 0.8 * 300.0).abs() < 5.0, "{seconds}");
+    // Without work, both stay until they are full.
+    assert!((seconds - 0.9 * 300.0).abs() < 5.0, "{seconds}");
     // The quick one is back first, though its file comes last.
     let end = json(&folder, "site.toml --robot b.toml a.toml --tasks t.csv")["makespan"]
         .as_f64()
