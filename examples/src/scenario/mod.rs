@@ -19,6 +19,7 @@ mod traffic;
 
 use std::time::Duration;
 
+use fleet_core::sim::BodyModel;
 use fleet_core::{Point, Robot, RobotId, Task, TaskId};
 
 use crate::readers::{Origin, ReadError};
@@ -83,6 +84,15 @@ pub struct NamedRobot {
     pub robot: Robot,
 }
 
+/// What the files say of one robot's simulated body.
+#[derive(Clone, Copy)]
+pub(crate) struct OwnBody {
+    /// From empty to full.
+    pub(crate) charging_time: Option<Duration>,
+    /// How it brakes and turns.
+    pub(crate) model: Option<BodyModel>,
+}
+
 /// A task and when it becomes known.
 #[derive(Clone, PartialEq, Debug)]
 pub struct TimedTask {
@@ -92,6 +102,14 @@ pub struct TimedTask {
     pub task: Task,
     /// The name of the task, unique in the scenario.
     pub name: String,
+}
+
+impl TimedTask {
+    /// When the task is both submitted and released.
+    pub(crate) fn arrival(&self) -> Duration {
+        let release = self.task.release().unwrap_or_default();
+        self.at.max(release.since(fleet_core::UtcTime::from_micros(0)))
+    }
 }
 
 /// When tasks become known.
