@@ -15,6 +15,7 @@ use crate::column;
 use crate::contender::Contender;
 use crate::fleet::Fleet;
 use crate::loads;
+use crate::sites;
 use crate::values;
 
 const AFTER: &str = "\
@@ -26,13 +27,14 @@ Examples:
   compare --axes settle --settle 0,0.3,2 --seeds 10  what waiting before a claim saves, and what it costs
   compare --loads calm,wave-10 --seeds 3             two loads of real sites, beside the nearest robot
   compare --loads wave --sweep --robots 10 --svg .   waves of 5 to 500 tasks a robot, and their plot
+  compare --sites 0..5 --nearest --json sites.json   six drawn sites under traffic control, and their laws
 
 The base case has 50 robots, all hear each other, each message is lost by itself or not, none is, and the waits and the
 bundles are those of the library: of each list this value if it is there, or else the first.
 
 Exit codes:
     0  all runs came to their ends, whatever came of them
-    1  a result could not be written, a load could not be read, or --check found a strategy worse
+    1  a result could not be written, a load could not be read, robots overlapped on a site, or --check found a loss
     2  the command line was not understood
   130  interrupted (Ctrl-C or a request to end): the rows whose runs had ended are printed";
 
@@ -143,9 +145,9 @@ pub(crate) struct Args {
     #[arg(long = "priority", alias = "urgency", value_enum, help_heading = "Fleet")]
     urgency: Option<UrgencyChoice>,
 
-    /// Simulated seconds after which a run ends, if tasks are left.
-    #[arg(long, value_name = "SECONDS", default_value = "1800", value_parser = values::duration, help_heading = "Fleet")]
-    duration: Duration,
+    /// Simulated seconds after which a run ends, if tasks are left [default: 1800].
+    #[arg(long, value_name = "SECONDS", value_parser = values::duration, help_heading = "Fleet")]
+    duration: Option<Duration>,
 
     /// Rounds of the search for the plan that rows are compared with: by rounds and not by a clock, so that it is the same
     /// plan everywhere [default: 50000, about a second at 50 robots; 5000 with --quick].
@@ -170,6 +172,9 @@ pub(crate) struct Args {
 
     #[command(flatten)]
     pub(crate) loads: loads::Options,
+
+    #[command(flatten)]
+    pub(crate) sites: sites::Options,
 }
 
 fn up_to(most: u64) -> RangedU64ValueParser {
@@ -191,7 +196,9 @@ impl Args {
 
     fn check(&self) -> Result<(), String> {
         let (least, witnesses) = (self.axes().least_robots(), self.fleet().witnesses);
-        if self.loads.are_given() {
+        if self.sites.are_given() {
+            self.sites.check(&self.shared())?;
+        } else if self.loads.are_given() {
             self.loads.check(&self.shared())?;
         } else if self.among_robots && witnesses > least {
             return Err(format!(
@@ -255,14 +262,14 @@ impl Args {
                 .clone()
                 .unwrap_or_else(|| "minisum".parse().expect("it is a preset")),
             urgency: self.urgency.unwrap_or(UrgencyChoice::Classes),
-            duration: self.duration,
+            duration: self.duration.unwrap_or(Duration::from_secs(1800)),
             plan_rounds: self
                 .plan_rounds
                 .unwrap_or(if self.quick { 5_000 } else { 50_000 }),
         }
     }
 
-    /// What also counts with `--loads`.
+    /// What also counts with `--loads` or `--sites`.
     pub(crate) fn shared(&self) -> loads::Shared {
         let count = |count: &u64| *count as usize;
         loads::Shared {
@@ -277,6 +284,9 @@ impl Args {
             json: self.json.clone(),
             svg: self.svg.clone(),
             quiet: self.quiet,
+            duration: self.duration,
+            check: self.loads.check,
+            write_scenarios: self.loads.write_scenarios.clone(),
         }
     }
 

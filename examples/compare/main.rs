@@ -1,20 +1,24 @@
 //! `compare`: the strategies side by side, on the same robots and tasks and on worse and worse networks.
 //! With `--loads`: beside two plain dispatchers, under the loads of real sites.
+//! With `--sites`: on whole drawn sites, under traffic control.
 
 mod args;
 mod axes;
 mod case;
 mod column;
 mod contender;
+mod cpu;
 mod fleet;
 mod html;
 mod loads;
+mod nearest;
 mod output;
 mod plan;
 mod plot;
 mod progress;
 mod results;
 mod run;
+mod sites;
 mod values;
 mod work;
 
@@ -31,6 +35,10 @@ use progress::StatusBar;
 use results::Results;
 use work::Work;
 
+// As in `simulate`, so that a site takes the same time in both.
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+
 type Error = Box<dyn std::error::Error>;
 
 fn main() -> ExitCode {
@@ -45,6 +53,9 @@ fn main() -> ExitCode {
 }
 
 fn compare(args: &Args) -> Result<ExitCode, Error> {
+    if args.sites.are_given() {
+        return sites::compare(&args.sites, &args.shared());
+    }
     if args.loads.are_given() {
         return loads::compare(&args.loads, &args.shared());
     }

@@ -10,6 +10,7 @@ use fleet_core::{BatterySpec, Place, Robot};
 use super::figures::{Record, Work};
 use super::matching;
 use super::problem::Problem;
+use crate::nearest::{Pair, nearest};
 
 /// Seconds from one optimal assignment to the next.
 pub(super) const PERIOD: f64 = 2.0;
@@ -44,16 +45,6 @@ struct Vehicle<'a> {
     free: f64,
     /// It stands at a charger, and charges on until it is full or gets a task.
     is_docked: bool,
-}
-
-/// A robot and a task that it can do now, by their numbers.
-#[derive(Clone, Copy)]
-struct Pair {
-    vehicle: usize,
-    order: usize,
-    class: u8,
-    /// To the first stop.
-    metres: f64,
 }
 
 struct Run<'a, 'b> {
@@ -292,20 +283,6 @@ impl Vehicle<'_> {
         }
         self.free = until;
     }
-}
-
-/// Of equal pairs, that of the older task goes first.
-fn nearest(mut pairs: Vec<Pair>) -> Vec<Pair> {
-    let rank = |a: &Pair, b: &Pair| {
-        let near = a.metres.total_cmp(&b.metres);
-        b.class.cmp(&a.class).then(near).then(a.order.cmp(&b.order))
-    };
-    let mut chosen = Vec::new();
-    while let Some(best) = pairs.iter().copied().min_by(rank) {
-        pairs.retain(|pair| pair.vehicle != best.vehicle && pair.order != best.order);
-        chosen.push(best);
-    }
-    chosen
 }
 
 /// `free` and `waiting` are sorted.

@@ -1,6 +1,7 @@
 //! The part of the command line that is about loads.
 
 use std::path::PathBuf;
+use std::time::Duration;
 
 use clap::builder::RangedU64ValueParser;
 use fleet_examples::program;
@@ -42,7 +43,7 @@ pub(crate) struct Options {
     /// Compare with two plain dispatchers, under these loads: names from the list below, or scenario files [default: all
     /// of the list]. Then the defaults are 10 seeds, all strategies but distributed, one witness that is no robot, and the
     /// library's priority scheme. --robots and --tasks-per-robot change the size of a named load.
-    #[arg(long, value_name = "LIST", value_delimiter = ',', num_args = 0..=1, value_parser = Load::parse, conflicts_with_all = OTHERS)]
+    #[arg(long, value_name = "LIST", value_delimiter = ',', num_args = 0..=1, value_parser = Load::parse, group = "study", conflicts_with_all = OTHERS)]
     loads: Option<Vec<Load>>,
 
     /// The objectives to run each load under. For weights of your own, give --objective [default:
@@ -59,20 +60,22 @@ pub(crate) struct Options {
     #[arg(long, requires = "loads")]
     pub(super) details: bool,
 
-    /// End with code 1 if auction-based or plan-based is worse than the nearest robot anywhere.
-    #[arg(long, requires = "loads")]
-    pub(super) check: bool,
+    /// End with code 1 if auction-based or plan-based is worse than the nearest robot anywhere. With --sites: if a site
+    /// misses a law, unless its --baseline does too, or a run delivers under 0.9 of its baseline.
+    #[arg(long, requires = "study")]
+    pub(crate) check: bool,
 
     /// Write the ratios to this file, as one Markdown table.
     #[arg(long, value_name = "FILE", requires = "loads")]
     pub(super) markdown: Option<PathBuf>,
 
-    /// Run nothing: write each load and seed to this folder for `simulate`, as LOAD-ROBOTS-TASKS-SEED.toml.
-    #[arg(long, value_name = "FOLDER", requires = "loads", conflicts_with_all = ["details", "check", "markdown", "json", "svg"])]
-    pub(super) write_scenarios: Option<PathBuf>,
+    /// Run nothing: write each load and seed to this folder for `simulate`, as LOAD-ROBOTS-TASKS-SEED.toml. With --sites:
+    /// each site, as a folder site-SEED.
+    #[arg(long, value_name = "FOLDER", requires = "study", conflicts_with_all = ["details", "check", "markdown", "json", "svg"])]
+    pub(crate) write_scenarios: Option<PathBuf>,
 }
 
-/// The options that the comparison of networks has too. `None` if they were not given.
+/// The options that several comparisons have. `None` if they were not given.
 pub(crate) struct Shared {
     pub(crate) strategies: Option<Vec<Contender>>,
     pub(crate) robots: Option<Vec<usize>>,
@@ -85,6 +88,9 @@ pub(crate) struct Shared {
     pub(crate) json: Option<PathBuf>,
     pub(crate) svg: Option<PathBuf>,
     pub(crate) quiet: bool,
+    pub(crate) duration: Option<Duration>,
+    pub(crate) check: bool,
+    pub(crate) write_scenarios: Option<PathBuf>,
 }
 
 impl Options {

@@ -10,6 +10,7 @@ use fleet_core::{Event, TaskId, Time};
 
 use super::figures::{Figures, Record, Work};
 use super::problem::{Order, Problem};
+use crate::cpu::cpu_seconds;
 
 /// Runs until all tasks have ended, or until none has for this long since the last one came.
 const PATIENCE: Duration = Duration::from_secs(3_600);
@@ -45,14 +46,6 @@ pub(super) fn run(setup: Setup, problem: &Problem<'_>, stop: &AtomicBool) -> Res
     figures.cpu_seconds = cpu.zip(cpu_seconds()).map(|(before, after)| after - before);
     figures.wall_seconds = Some(began.elapsed().as_secs_f64());
     Ok(Some(figures))
-}
-
-/// The CPU time of this thread, where Linux tells it.
-fn cpu_seconds() -> Option<f64> {
-    let stat = std::fs::read_to_string("/proc/thread-self/stat").ok()?;
-    // After the name come eleven other fields, then the hundredths of a second in the program and in the kernel.
-    let ticks = stat.rsplit_once(')')?.1.split_whitespace().skip(11).take(2);
-    ticks.map(|ticks| Some(ticks.parse::<f64>().ok()? / 100.0)).sum()
 }
 
 #[derive(Default)]

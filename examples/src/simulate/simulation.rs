@@ -10,7 +10,7 @@ use std::time::Duration;
 use clap::Parser;
 use clap::error::{ContextKind, ContextValue};
 use fleet_core::allocate::custom::CustomAllocator;
-use fleet_core::sim::{Invariants, Violation};
+use fleet_core::sim::{Arrivals, Invariants, Sim, Violation};
 use fleet_core::{Time, Travel};
 
 use super::args::Args;
@@ -77,6 +77,23 @@ impl Simulation {
     /// Returns the ways between the places of the scenario.
     pub fn travel(&self) -> Box<dyn Travel + Send> {
         self.input.travel(&self.choices)
+    }
+
+    /// Returns the simulator before its first step, for a program that steps and observes it by itself. With `tasks`, the
+    /// robots get these in place of the scenario's.
+    ///
+    /// The run is that of `simulate`, but nobody ends it at the scenario's `duration`, or carries out its `[rollout]`.
+    ///
+    /// # Errors
+    /// As for [`run`](Self::run).
+    pub fn start(
+        &self,
+        allocator: Option<Arc<dyn CustomAllocator>>,
+        tasks: Option<Arrivals>,
+    ) -> Result<Sim, Box<dyn std::error::Error>> {
+        let mut setup = self.input.setup(&self.choices);
+        setup.arrivals = tasks.unwrap_or(setup.arrivals);
+        Ok(Run::new(&self.args, &self.input, self.operations.clone(), setup, allocator)?.sim)
     }
 
     /// Runs the scenario, and checks the promises after each step. Returns `None` as soon as `stop` returns `true`.

@@ -1,0 +1,153 @@
+//! A seed gives a site, as the files that `simulate` reads.
+//!
+//! **What a seed gives must never change:** stored baselines rest on it. A test holds the files to their hash.
+
+mod dice;
+mod floors;
+mod maps;
+mod orders;
+mod plan;
+mod robots;
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use dice::Dice;
+use floors::Kind;
+pub(super) use plan::PARKING;
+use plan::{CELL, Plan};
+use robots::Robots;
+
+const STRATEGIES: [&str; 3] = ["centralized", "distributed", "hybrid"];
+/// Six seeds are a round of all floors. For each floor: in which of four rounds it has the long run.
+/// These give each strategy two long runs in 24 seeds.
+const LONG: [usize; 6] = [0, 1, 2, 3, 0, 3];
+/// Open orders for each robot.
+const BACKLOG: usize = 2;
+/// A file has an order for each robot and this many seconds: more than ghosts can do.
+const QUICKEST: usize = 30;
+
+pub(super) struct Site {
+    pub(super) seed: u32,
+    pub(super) kind: Kind,
+    pub(super) strategy: &'static str,
+    pub(super) has_long_run: bool,
+    plan: Plan,
+    robots: Robots,
+}
+
+impl Site {
+    pub(super) fn draw(seed: u32) -> Self {
+        let (round, floor) = (seed as usize / Kind::ALL.len(), seed as usize % Kind::ALL.len());
+        let kind = Kind::ALL[floor];
+        Site {
+            seed,
+            kind,
+            strategy: STRATEGIES[(round + floor) % STRATEGIES.len()],
+            has_long_run: round % 4 == LONG[floor],
+            plan: kind.draw(&mut Dice::new(seed, 1)),
+            robots: Robots::draw(&mut Dice::new(seed, 2)),
+        }
+    }
+
+    pub(super) const fn sizes(&self) -> usize {
+        self.robots.sizes.len()
+    }
+
+    pub(super) fn size_of(&self, robot: usize) -> usize {
+        self.robots.size_of(robot)
+    }
+
+    /// The scenario with a steady backlog. A longer one begins with the same run.
+    pub(super) fn with_backlog(&self, robots: usize, seconds: u32) -> String {
+        let pool = BACKLOG * robots;
+        let mut text = format!("duration = {seconds}\npool = {pool}\n{}", self.fleet(robots));
+        let orders = self
+            .orders()
+            .take(pool + robots * (1 + seconds as usize / QUICKEST));
+        text.extend(orders.map(|keys| format!("\n[[task]]\n{keys}")));
+        text
+    }
+
+    /// The scenario in which `count` orders come at random times.
+    pub(super) fn with_stream(&self, robots: usize, seconds: u32, count: usize) -> String {
+        let mut dice = Dice::new(self.seed, 4);
+        let mut times: Vec<usize> = (0..count)
+            .map(|_| dice.between(0, seconds as usize - 1))
+            .collect();
+        times.sort_unstable();
+        let mut text = format!("duration = {seconds}\n{}", self.fleet(robots));
+        text.extend(
+            self.orders()
+                .zip(times)
+                .map(|(keys, at)| format!("\n[[task]]\nat = {at}\n{keys}")),
+        );
+        text
+    }
+
+    /// The scenario of one robot that neither charges nor parks. It can be sent to any point of a lane.
+    pub(super) fn with_lone_robot(&self, size: usize) -> String {
+        let mut text = format!("{}reach = {CELL}\n{}", self.floor(), self.robots.table(0, size));
+        text.extend(self.orders().take(1).map(|keys| format!("\n[[task]]\n{keys}")));
+        text
+    }
+
+    /// Writes a scenario and the map to the site's own folder within `folder`. Returns the path of the scenario.
+    pub(super) fn write(&self, folder: &Path, name: &str, scenario: &str) -> Result<PathBuf, String> {
+        let folder = folder.join(format!("site-{}", self.seed));
+        let write = || {
+            fs::create_dir_all(&folder)?;
+            for (name, content) in maps::files(self.kind, &self.plan, self.robots.sizes[0].0) {
+                fs::write(folder.join(name), content)?;
+            }
+            fs::write(folder.join(name), scenario)
+        };
+        write().map_err(|error| format!("{}: {error}", folder.display()))?;
+        Ok(folder.join(name))
+    }
+
+    fn orders(&self) -> impl Iterator<Item = String> {
+        orders::orders(Dice::new(self.seed, 3), &self.plan.stations)
+    }
+
+    fn fleet(&self, robots: usize) -> String {
+        let names =
+            |name: &str, count| Vec::from_iter((1..=count).map(|k| format!("\"{name}-{k}\""))).join(", ");
+        let mut text = format!(
+            "strategy = \"{}\"\n{}reach = 0.5\nstations = [{}]\nparking = [{}]\n",
+            self.strategy,
+            self.floor(),
+            names("station", self.plan.stations.len()),
+            names("park", PARKING),
+        );
+        text.extend((0..robots).map(|k| self.robots.table(k, self.size_of(k)) + &self.robots.battery(k)));
+        text
+    }
+
+    /// What all scenarios of the site have. It ends within the table `[traffic]`.
+    fn floor(&self) -> String {
+        format!(
+            "name = \"site-{seed}-{}\"\nseed = {seed}\nmap = \"{}\"\nresources = [\n{}]\n{}",
+            self.kind.name(),
+            maps::SITE,
+            self.resources(),
+            self.robots.common_tables(),
+            seed = self.seed,
+        )
+    }
+
+    fn resources(&self) -> String {
+        let line = |kind: &str, k: usize, place: String| {
+            format!("  {{ name = \"{kind}-{k}\", kind = \"{kind}\", {place} }},\n")
+        };
+        let chargers =
+            (1..=self.plan.chargers.len()).map(|k| line("charger", k, format!("stops = [\"charger-{k}\"]")));
+        let lifts =
+            (1..=self.plan.lifts.len()).map(|k| line("lift", k, format!("stops = {}", maps::lift_stops(k))));
+        let doors = (1..).zip(&self.plan.doors).map(|(k, door)| {
+            let region = [door.x, door.y, door.x + 1, door.y + 1].map(|cells| cells as f64 * CELL);
+            line("door", k, format!("regions = [{region:?}]"))
+        });
+        chargers.chain(lifts).chain(doors).collect()
+    }
+}

@@ -1,0 +1,129 @@
+//! `compare --sites`: whole sites drawn from seeds, and four laws that a fleet should keep on each.
+
+mod draw;
+mod laws;
+mod lone;
+mod options;
+mod output;
+mod ratios;
+mod record;
+mod run;
+mod study;
+mod watch;
+mod work;
+
+use std::collections::BTreeSet;
+use std::path::Path;
+use std::process::ExitCode;
+use std::sync::atomic::Ordering;
+
+use fleet_examples::program::stop_on_signal;
+
+pub(crate) use options::Options;
+
+use crate::Error;
+use crate::loads::Shared;
+use draw::Site;
+use laws::Verdict;
+use record::{Key, Records};
+use study::Study;
+
+/// With `--check`, each run must deliver this share of its baseline.
+const LEAST: f64 = 0.9;
+
+/// Runs the sites, and prints and writes what came of them.
+pub(crate) fn compare(options: &Options, shared: &Shared) -> Result<ExitCode, Error> {
+    let study = options.study(shared);
+    if let Some(folder) = &shared.write_scenarios {
+        for site in &study.sites {
+            write_scenarios(site, study.pass(site), folder)?;
+        }
+        return Ok(ExitCode::SUCCESS);
+    }
+    let stop = stop_on_signal()?;
+    let baseline = options.baseline.as_ref().map(|path| read_baseline(&study, path));
+    let baseline = baseline.transpose()?.unwrap_or_default();
+    let earlier = shared
+        .json
+        .as_deref()
+        .filter(|path| options.resume && path.exists());
+    let mut records = earlier.map(Records::read).transpose()?.unwrap_or_default();
+    let mut faults = work::run(&study, &mut records, shared, &stop);
+    if !shared.quiet {
+        crate::output::print_text(&output::text(&study, &records, &baseline))?;
+    }
+    for site in &study.sites {
+        let verdicts = study.verdicts(site, &records);
+        let missed = verdicts
+            .iter()
+            .filter_map(Verdict::miss)
+            .flat_map(|miss| miss.runs.clone());
+        write_scenarios(site, BTreeSet::from_iter(missed), &options.failures)?;
+        faults.extend(overlaps(&study.pass(site), &records));
+        if shared.check {
+            faults.extend(losses(&study.pass(site), &records, &baseline));
+        }
+    }
+    if stop.load(Ordering::Relaxed) {
+        eprintln!(
+            "interrupted: only the runs that had ended are there; with --json, --resume adds the others"
+        );
+        return Ok(ExitCode::from(130));
+    }
+    match faults.is_empty() {
+        true => Ok(ExitCode::SUCCESS),
+        false => Err(faults.join("; ").into()),
+    }
+}
+
+fn read_baseline(study: &Study, path: &Path) -> Result<Records, String> {
+    let baseline = Records::read(path).map_err(|why| format!("--baseline {why}"))?;
+    let mut keys = study.sites.iter().flat_map(|site| study.pass(site));
+    match keys.any(|key| baseline.get(key).is_some()) {
+        true => Ok(baseline),
+        false => Err(format!(
+            "--baseline {}: has none of these runs: give the same --sites, --robots and --duration",
+            path.display()
+        )),
+    }
+}
+
+fn write_scenarios(site: &Site, runs: impl IntoIterator<Item = Key>, folder: &Path) -> Result<(), String> {
+    for Key { robots, seconds, .. } in runs {
+        let name = format!("{robots}-robots-{seconds}-s.toml");
+        let path = site.write(folder, &name, &site.with_backlog(robots, seconds))?;
+        eprintln!("wrote {}", fleet_files::text::printable(&path.to_string_lossy()));
+    }
+    Ok(())
+}
+
+/// Throughput is worth nothing if bodies touch.
+fn overlaps(pass: &[Key], records: &Records) -> Vec<String> {
+    let keys = pass.iter().flat_map(|key| [*key, laws::longer(*key)]);
+    let keys = keys.filter(|key| records.get(*key).is_some_and(|run| run.overlaps > 0));
+    keys.map(|key| format!("{}: robots overlapped", output::name(key)))
+        .collect()
+}
+
+/// The laws that a site misses, unless its baseline does too, and the runs that deliver too little.
+fn losses(pass: &[Key], records: &Records, baseline: &Records) -> Vec<String> {
+    let mut losses = Vec::new();
+    let verdicts = laws::judge(pass, records)
+        .into_iter()
+        .zip(laws::judge(pass, baseline));
+    for (law, (now, before)) in (1..).zip(verdicts) {
+        if let (Some(miss), None) = (now.miss(), before.miss()) {
+            losses.push(format!("site {} misses law {law}", miss.runs[0].site));
+        }
+    }
+    for (now, before) in pass
+        .iter()
+        .filter_map(|key| records.get(*key).zip(baseline.get(*key)))
+    {
+        let (name, now, before) = (output::name(now.key), now.done(), before.done());
+        if now < LEAST * before {
+            losses.push(format!("{name}: delivers {now}, and the baseline {before}"));
+        }
+    }
+    losses
+}

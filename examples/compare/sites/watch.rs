@@ -1,0 +1,150 @@
+//! Looks on while a site runs, and keeps what the laws ask about. Times are seconds.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use fleet_core::ledger::Phase;
+use fleet_core::sim::{Doing, Happening, Observer, Sim};
+use fleet_core::{Condition, Event, Node, Place, RobotId, Task, TaskId, Time};
+
+/// A critical order for which nobody has set out for this long is overdue. Or else a fleet could pass by leaving it.
+const NEGLECTED: f64 = 600.0;
+
+pub(super) struct Order {
+    pub(super) task: Arc<Task>,
+    pub(super) submitted: f64,
+    /// The first time: handing the order on does not restart its clock.
+    pub(super) start: Option<Start>,
+    pub(super) done: Option<f64>,
+}
+
+#[derive(Clone, Copy)]
+pub(super) struct Start {
+    pub(super) at: f64,
+    pub(super) robot: RobotId,
+    pub(super) place: Place,
+}
+
+impl Order {
+    /// Whether it took at most twice the time of a `lone` robot, plus a minute. `None` while it still can.
+    pub(super) fn is_in_time(&self, lone: f64, now: f64) -> Option<bool> {
+        let due = self
+            .start
+            .map_or(self.submitted + NEGLECTED, |start| start.at + 2.0 * lone + 60.0);
+        self.done.map(|done| done <= due).or((now > due).then_some(false))
+    }
+}
+
+#[derive(Default)]
+pub(super) struct Watch {
+    pub(super) orders: BTreeMap<TaskId, Order>,
+    pub(super) failed: BTreeSet<TaskId>,
+    pub(super) stranded: BTreeSet<TaskId>,
+    pub(super) ran_empty: BTreeSet<RobotId>,
+    /// Since when each robot is on its charger, and the stays that have ended.
+    charging: BTreeMap<RobotId, f64>,
+    charged: Vec<(f64, f64)>,
+}
+
+impl Watch {
+    /// Notes what no happening tells.
+    pub(super) fn look(&mut self, sim: &Sim) {
+        let loads = witnesses(sim).flat_map(Node::stranded_loads);
+        self.stranded.extend(loads.map(|load| load.task));
+    }
+
+    pub(super) fn delivered(&self, from: f64, until: f64) -> u32 {
+        let ends = self.orders.values().filter_map(|order| order.done);
+        ends.filter(|end| from < *end && *end <= until).count() as u32
+    }
+
+    /// The mean number of robots on chargers. One that is stuck on its way there is no excuse.
+    pub(super) fn charging(&self, from: f64, until: f64) -> f64 {
+        let stays = self.charging.values().map(|since| (*since, until));
+        let stays = stays.chain(self.charged.iter().copied());
+        let seconds = stays.map(|(begin, end)| (end.min(until) - begin.max(from)).max(0.0));
+        seconds.sum::<f64>() / (until - from)
+    }
+
+    fn body(&mut self, start: Start, doing: Doing) {
+        if doing == Doing::Charging {
+            self.charging.entry(start.robot).or_insert(start.at);
+        } else if let Some(since) = self.charging.remove(&start.robot) {
+            self.charged.push((since, start.at));
+        }
+        if let Doing::Travelling(task) | Doing::Waiting(task) | Doing::Working(task) = doing
+            && let Some(order) = self.orders.get_mut(&task)
+        {
+            order.start.get_or_insert(start);
+        }
+    }
+}
+
+impl Observer for Watch {
+    fn observe(&mut self, now: Time, happening: &Happening<'_>) {
+        match happening {
+            Happening::Submitted(task) => {
+                self.orders.entry(task.id()).or_insert(Order {
+                    task: Arc::clone(task),
+                    submitted: now.as_secs_f64(),
+                    start: None,
+                    done: None,
+                });
+            }
+            Happening::Body {
+                robot,
+                pose,
+                doing,
+                charge,
+                ..
+            } => {
+                let (at, robot, place) = (now.as_secs_f64(), *robot, pose.place);
+                self.body(Start { at, robot, place }, *doing);
+                if *charge == Some(0) {
+                    self.ran_empty.insert(robot);
+                }
+            }
+            Happening::Event {
+                event:
+                    Event::Task {
+                        task,
+                        phase: Phase::Done,
+                        ..
+                    },
+                ..
+            } => {
+                if let Some(order) = self.orders.get_mut(task) {
+                    order.done.get_or_insert(now.as_secs_f64());
+                }
+            }
+            Happening::Event {
+                event:
+                    Event::Task {
+                        task,
+                        phase: Phase::Failed(_),
+                        ..
+                    },
+                ..
+            }
+            | Happening::Rejected { task, .. } => {
+                self.failed.insert(*task);
+            }
+            _ => {}
+        }
+    }
+}
+
+/// How many robots a witness shows as `blocked`.
+pub(super) fn blocked(sim: &Sim) -> usize {
+    let is_blocked = |robot: &RobotId| {
+        let mut conditions =
+            witnesses(sim).filter_map(|node| node.condition(sim.clock_of(node.id()), *robot));
+        conditions.any(|condition| matches!(condition, Condition::Blocked(_)))
+    };
+    sim.bodies().map(|body| body.robot).filter(is_blocked).count()
+}
+
+fn witnesses(sim: &Sim) -> impl Iterator<Item = &Node> {
+    sim.nodes()
+        .filter(|node| node.config().witnesses.contains(&node.id()))
+}
