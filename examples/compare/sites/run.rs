@@ -88,7 +88,7 @@ impl<'a> Run<'a> {
             overdue: count(false),
             set_out: (!waits.is_empty()).then(|| rounded(waits.iter().sum::<f64>() / waits.len() as f64)),
             ran_empty: watch.ran_empty.len(),
-            stranded: watch.stranded.len(),
+            stranded: watch.stranded,
             failed: watch.failed.len(),
             overlaps: self.sim.overlaps().map_or(0, |overlaps| overlaps.count),
             metres: f64::round(metres),

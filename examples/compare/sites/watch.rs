@@ -39,7 +39,8 @@ impl Order {
 pub(super) struct Watch {
     pub(super) orders: BTreeMap<TaskId, Order>,
     pub(super) failed: BTreeSet<TaskId>,
-    pub(super) stranded: BTreeSet<TaskId>,
+    /// The most loads at one time.
+    pub(super) stranded: usize,
     pub(super) ran_empty: BTreeSet<RobotId>,
     /// Since when each robot is on its charger, and the stays that have ended.
     charging: BTreeMap<RobotId, f64>,
@@ -50,7 +51,7 @@ impl Watch {
     /// Notes what no happening tells.
     pub(super) fn look(&mut self, sim: &Sim) {
         let loads = witnesses(sim).flat_map(Node::stranded_loads);
-        self.stranded.extend(loads.map(|load| load.task));
+        self.stranded = self.stranded.max(loads.count());
     }
 
     pub(super) fn delivered(&self, from: f64, until: f64) -> u32 {
