@@ -183,6 +183,23 @@ fn a_broken_robot_is_named_and_not_the_lane_that_it_blocks() {
 }
 
 #[test]
+fn a_short_stop_for_a_pallet_is_not_blamed_on_the_fleet() {
+    let keys = "bodies = {}\nrobots = [{ at = [[0, 3]] }]\ntask = [{ stops = [[12, 3]] }]
+        pallet = [{ at = [6, 3], until = 10 }]";
+    let summary = figures(&halls("pallet", 0, 0, keys), "");
+    assert_costliest(&summary, "other", "obstacle near [5, 3]");
+}
+
+#[test]
+fn a_robot_that_is_cut_off_with_a_task_is_not_idle() {
+    let keys = "robots = [{ at = [[0, 3]] }]\ntask = [{ stops = [[12, 3]] }]
+        partition = [{ robots = 'all', from = 3, until = 100 }]";
+    let summary = figures(&halls("outage", 0, 0, keys), "");
+    assert_costliest(&summary, "other", "no lease");
+    assert!(number(&summary["robot_time"]["waiting"]) > 80.0, "{summary}");
+}
+
+#[test]
 fn the_rate_leaves_out_the_warm_up_and_overdue_orders_are_late() {
     // The robot does an order in 100 s, and one arrives in 50 s.
     let order = |k| {

@@ -35,13 +35,14 @@ impl Sim {
 
     fn view(&self, slot: usize) -> Option<BodyView> {
         let body = self.slots[slot].body.as_ref()?;
+        let is_blocked = body.physics.as_ref().is_some_and(|it| it.is_blocked(self.now));
         Some(BodyView {
             robot: self.slots[slot].node.id().robot(),
             place: (!self.floor.is_removed(slot)).then(|| body.place_at(self.now)),
             doing: body.doing(),
             goal: body.goal(),
             needs_charge: self.slots[slot].node.is_charging(),
-            standstill: body.standstill(),
+            standstill: body.standstill().or(is_blocked.then_some(Standstill::Blocked)),
             time: body.time_at(self.now),
         })
     }

@@ -196,6 +196,11 @@ impl Physics {
         self.knots.iter().map(|knot| (knot.at, swayed(knot))).collect()
     }
 
+    /// Whether the body has come to stand before an obstacle. It says so only after a while.
+    pub(super) fn is_blocked(&self, now: Time) -> bool {
+        self.cut.is_some() && self.knots.last().is_some_and(|knot| knot.at <= now)
+    }
+
     /// When the drive ends, and the body's words if it ends before an obstacle.
     pub(super) fn end(&self) -> Option<(Time, Option<&'static str>)> {
         let arrival = self.knots.last().map(|knot| (knot.at, None));

@@ -3,6 +3,8 @@
 use super::happening::Doing;
 
 /// The seconds that a robot has spent on each thing. They add up to the simulated time.
+///
+/// [Hardware](super::Hardware) must state its route, or its driving counts as waiting.
 #[derive(Clone, Copy, Default, PartialEq, Debug)]
 #[non_exhaustive]
 pub struct TimeSplit {
@@ -10,13 +12,14 @@ pub struct TimeSplit {
     pub work: f64,
     /// What its ways to stops and chargers take at full speed, with detours and rides in lifts.
     pub driving: f64,
-    /// What speeding up, braking and turning have added to that.
+    /// What speeding up, braking, turning and delayed steps have added to that.
     pub braking_and_turning: f64,
     /// Standing, although it has a stop to serve or a charger to reach.
     pub waiting: f64,
     /// At a charger.
     pub charging: f64,
-    /// Halted, or with no goal, as before it is granted a charger. Meanwhile it may park, or make way.
+    /// With no goal, as before it is granted a charger: it may park, or make way. Or not allowed to act, as in a halt or
+    /// without a lease.
     pub idle: f64,
     /// Out of order, or with an empty battery.
     pub broken: f64,

@@ -7,6 +7,7 @@
 
 use std::collections::BTreeMap;
 
+use fleet_core::drive::Standstill;
 use fleet_core::movement::Roadmap;
 use fleet_core::resource::Resource;
 use fleet_core::sim::{BodyView, Doing};
@@ -139,6 +140,13 @@ impl Jams {
         match bodies[robot].doing {
             Doing::Working(_) | Doing::Charging => self.station(&bodies[robot]),
             Doing::Broken => Some(Cause::Broken(robot)),
+            _ if matches!(
+                bodies[robot].standstill,
+                Some(Standstill::Release | Standstill::Team)
+            ) =>
+            {
+                self.station(&bodies[robot])
+            }
             _ => None,
         }
     }

@@ -32,8 +32,8 @@ pub(crate) struct Waits {
     looked: f64,
     robots: Vec<Account>,
     seconds: BTreeMap<Cause, f64>,
-    /// The idle seconds in which robots had no goal because no charger was free.
-    without_charger: f64,
+    /// The idle seconds in which robots had no free charger, or had lost the fleet.
+    hindered: f64,
     /// How many more waits the report can show.
     room: usize,
 }
@@ -63,7 +63,7 @@ impl Waits {
             looked: 0.0,
             robots: input.scenario.robots.iter().map(|_| Account::default()).collect(),
             seconds: BTreeMap::new(),
-            without_charger: 0.0,
+            hindered: 0.0,
             room: if for_report { SHOWN } else { 0 },
         }
     }
@@ -116,8 +116,12 @@ impl Waits {
     fn take_seconds(&mut self, robot: usize, body: &BodyView) -> f64 {
         let (account, time) = (&mut self.robots[robot], body.time);
         let idle = time.idle - std::mem::replace(&mut account.idle, time.idle);
-        let queued = if lacks_charger(body) { idle } else { 0.0 };
-        self.without_charger += queued;
+        let queued = if lacks_charger(body) || lacks_fleet(body) {
+            idle
+        } else {
+            0.0
+        };
+        self.hindered += queued;
         queued + time.waiting - std::mem::replace(&mut account.waiting, time.waiting)
     }
 
@@ -125,6 +129,7 @@ impl Waits {
     fn stated_cause(&self, sim: &Sim, body: &BodyView) -> Cause {
         match body.standstill {
             _ if lacks_charger(body) => Cause::Chargers,
+            _ if lacks_fleet(body) => Cause::Outage,
             Some(Standstill::Resource) => self.awaited(sim, body).unwrap_or(Cause::Fleet),
             Some(Standstill::Blocked) => body
                 .place
@@ -163,7 +168,8 @@ impl Waits {
         }
         *self.seconds.entry(cause).or_default() += seconds;
         let account = &mut self.robots[robot];
-        account.cause = Some(cause).filter(|cause| *cause != Cause::Fleet);
+        account.cause =
+            Some(cause).filter(|cause| !matches!(cause, Cause::Fleet | Cause::Release | Cause::Team));
         match account.shown.last_mut() {
             _ if 2.0 * seconds < now - since => {}
             Some((_, until, known)) if *until == since && *known == cause => *until = now,
@@ -189,8 +195,8 @@ impl Waits {
         &self.seconds
     }
 
-    pub(super) const fn without_charger(&self) -> f64 {
-        self.without_charger
+    pub(super) const fn hindered(&self) -> f64 {
+        self.hindered
     }
 
     pub(crate) fn add_to(&self, rooms: &mut Rooms, input: &Input) {
@@ -209,4 +215,13 @@ impl Waits {
 
 fn lacks_charger(body: &BodyView) -> bool {
     body.needs_charge && body.doing == Doing::Idle && body.goal.is_none()
+}
+
+/// Whether the robot has a goal, but no right to act.
+const fn lacks_fleet(body: &BodyView) -> bool {
+    body.goal.is_some()
+        && matches!(
+            body.standstill,
+            Some(Standstill::Permit | Standstill::Node | Standstill::Outside)
+        )
 }

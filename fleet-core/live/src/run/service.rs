@@ -23,7 +23,7 @@ pub struct Throughput {
     pub until: f64,
     /// The rate at which orders were done between the two.
     pub orders_per_hour: f64,
-    /// The rate at which orders arrived, up to the last one. `None` if none arrived after the warm-up.
+    /// The rate at which orders arrived after the warm-up, up to the last one. `None` if none did.
     pub offered_per_hour: Option<f64>,
     /// The orders that had arrived and not ended: after the warm-up, and when the last one arrived.
     pub backlog: [usize; 2],
@@ -39,7 +39,7 @@ pub struct Lateness {
     pub due: usize,
     /// Those of them that were not done in time.
     pub late: usize,
-    /// The mean of their lateness, in seconds. An order in time counts as zero, and an open one until the end of the run.
+    /// The mean of their lateness, in seconds. An order in time counts as zero, and one that is not done until the end of the run.
     pub mean: f64,
     /// The greatest lateness, in seconds.
     pub max: f64,
@@ -62,9 +62,11 @@ impl RunLog {
         let arrivals = Spread::of(orders().map(|order| order.arrival));
         let usual = ((until - arrivals.min) * WARM_UP.0).min(WARM_UP.1);
         let warm_up = (arrivals.min + warm_up.unwrap_or(usual)).min(until);
-        let done = orders().filter(|order| order.is_done && order.end > Some(warm_up));
-        // What waits at the start is a backlog, and says nothing of the rate.
-        let later = orders().filter(|order| order.arrival > arrivals.min);
+        let done =
+            orders().filter(|order| order.is_done && order.end > Some(warm_up) && order.end <= Some(until));
+        let later = orders().filter(|order| order.arrival > warm_up);
+        // From one arrival to another: a last order just after the warm-up is no high rate.
+        let earlier = Spread::of(orders().map(|order| order.arrival).filter(|at| *at <= warm_up));
         let open_at = |time: f64| {
             let is_open = |order: &Order| order.arrival <= time && order.end.is_none_or(|end| end > time);
             orders().filter(is_open).count()
@@ -74,7 +76,7 @@ impl RunLog {
             until,
             orders_per_hour: per_hour(done.count(), until - warm_up),
             offered_per_hour: (arrivals.max > warm_up)
-                .then(|| per_hour(later.count(), arrivals.max - arrivals.min)),
+                .then(|| per_hour(later.count(), arrivals.max - earlier.max)),
             backlog: [warm_up, arrivals.max.max(warm_up)].map(open_at),
         }
     }
@@ -122,7 +124,7 @@ impl RunLog {
 impl Order {
     /// Whether it is late, and by how many seconds. `None` if it has no due time, or could still be done in time after `end`.
     fn lateness(&self, end: f64) -> Option<(bool, f64)> {
-        let seconds = (self.end.unwrap_or(end) - self.due?).max(0.0);
+        let seconds = (self.end.filter(|_| self.is_done).unwrap_or(end) - self.due?).max(0.0);
         (self.end.is_some() || seconds > 0.0).then_some((seconds > 0.0 || !self.is_done, seconds))
     }
 }
