@@ -55,6 +55,28 @@ fn a_stream_needs_the_fleet_whose_backlog_does_not_grow() {
 }
 
 #[test]
+fn a_fleet_that_stands_still_near_the_end_does_not_keep_up() {
+    let outage = "partition = [{ robots = 'all', from = 420, until = 2000 }]";
+    for (keys, verdict) in [("", true), (outage, false)] {
+        let results = json(
+            &site("stalled", keys, "", &waves(1)),
+            "s.toml --robots 4 --seeds 1 --duration 1000",
+        );
+        assert_eq!(keeps_up(&results), json!([verdict]), "{keys}");
+    }
+}
+
+#[test]
+fn orders_after_the_end_are_not_owed() {
+    let orders = ["count = 18", "count = 2, arrivals.start = 900"].map(String::from);
+    let results = json(
+        &site("later", "", "", &orders),
+        "s.toml --robots 4 --seeds 1 --duration 300",
+    );
+    assert_eq!(keeps_up(&results), json!([true]));
+}
+
+#[test]
 fn a_batch_must_meet_its_due_times_or_its_duration() {
     for (orders, flags, robots) in [
         ("due = 140", "", 4),

@@ -100,10 +100,17 @@ impl Criterion {
         // An order for each robot is work under way, and no queue.
         let [early, last] = run.least_backlog;
         let grows = last as f64 > early.max(robots) as f64 + GROWTH * run.arrived as f64;
-        let left = tasks
-            .total
-            .saturating_sub(tasks.done + tasks.failed + tasks.cancelled);
-        let is_unfinished = left > 0 && (self.needs_all_done() || tasks.done == 0);
+        // A duration may end the run before some orders arrive.
+        let owed = if self.has_duration {
+            run.arrived
+        } else {
+            tasks.total
+        };
+        let left = match self.needs_all_done() || tasks.done == 0 {
+            true => owed.saturating_sub(tasks.done + tasks.failed + tasks.cancelled),
+            false if self.demand == Demand::Stream => run.stalled,
+            false => 0,
+        };
         let target = self.target.filter(|target| rate < *target);
         let all = [
             (
@@ -135,7 +142,7 @@ impl Criterion {
             ),
             (
                 "unfinished",
-                is_unfinished.then(|| format!("it left {} unfinished", counted(left, "order"))),
+                (left > 0).then(|| format!("it left {} unfinished", counted(left, "order"))),
             ),
         ];
         all.into_iter()

@@ -61,6 +61,8 @@ pub(super) struct Sample {
     pub(super) arrived: usize,
     /// See [`least_backlog`].
     pub(super) least_backlog: [usize; 2],
+    /// See [`stalled`].
+    pub(super) stalled: usize,
     /// The share of the energy used that was never charged back.
     pub(super) from_first_charge: f64,
     #[serde(flatten)]
@@ -112,6 +114,7 @@ impl Sample {
             ran_empty: run::results(&summary, recorder, &run.sim).ran_empty.unwrap_or(0),
             arrived: orders.len(),
             least_backlog: least_backlog(&orders),
+            stalled: stalled(&orders, summary.duration),
             from_first_charge: owed / (owed + figures.robot_time.charging).max(1.0),
             figures,
         }))
@@ -167,6 +170,18 @@ fn least_backlog(orders: &[[f64; 2]]) -> [usize; 2] {
         let fifth = &orders[orders.len() * k / 5..orders.len() * (k + 1) / 5];
         fifth.iter().map(open).min().unwrap_or(0)
     })
+}
+
+/// The open orders that are twice as old as the slowest of the others became. The backlog hides a late standstill.
+fn stalled(orders: &[[f64; 2]], now: f64) -> usize {
+    let (ended, open): (Vec<[f64; 2]>, Vec<_>) = orders.iter().partition(|[_, end]| end.is_finite());
+    let slowest = ended
+        .iter()
+        .map(|[arrival, end]| end - arrival)
+        .fold(0.0, f64::max);
+    open.iter()
+        .filter(|[arrival, _]| now - arrival > 2.0 * slowest)
+        .count()
 }
 
 /// The seconds of charging that would give the fleet the charge with which it began.

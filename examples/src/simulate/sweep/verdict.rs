@@ -127,8 +127,15 @@ fn why_none(row: &Row, rows: &[Row]) -> Vec<String> {
 }
 
 fn without_pace(row: &Row, rows: &[Row]) -> (String, Vec<String>) {
+    let faster = rows.iter().filter(|it| NEARLY * it.rate() > row.rate());
+    let faults: Vec<String> = faster.filter_map(missed).collect();
+    let others = if faults.is_empty() {
+        "here"
+    } else {
+        "without a fault"
+    };
     let text = format!(
-        "{:.0} orders an hour with {}: no fleet here does much more.",
+        "{:.0} orders an hour with {}: no fleet {others} does much more.",
         row.rate(),
         row.size
     );
@@ -136,6 +143,7 @@ fn without_pace(row: &Row, rows: &[Row]) -> (String, Vec<String>) {
         "It is the smallest with {} of the best rate.",
         percent(NEARLY)
     )];
+    why.extend(faults);
     why.extend(limit(row, rows));
     why.push(
         "Nothing says how fast is fast enough. Give the orders an hour that you need with --target.".into(),
