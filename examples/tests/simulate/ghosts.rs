@@ -59,3 +59,30 @@ resources = [{ name = 'gap', kind = 'door', regions = [[0, 1, 0.5, 3]] }]";
     );
     assert_eq!(summary["broken"], Value::Null);
 }
+
+#[test]
+fn a_ghost_with_a_noisy_pose_is_not_doubted_after_a_ride() {
+    let maps = folder("ghost-levels");
+    let site = "lifts = [['below', 'above']]
+levels = [{ name = 'ground', file = 'lane.map' }, { name = 'upper', file = 'lane.map' }]
+[places]
+below = { x = 0.5, y = 0.5 }
+above = { x = 0.5, y = 0.5, level = 'upper' }
+dock = { x = 5.5, y = 0.5 }
+desk = { x = 5.5, y = 0.5, level = 'upper' }";
+    fs::write(maps.join("site.toml"), site).unwrap();
+    fs::write(
+        maps.join("lane.map"),
+        "type octile\nheight 1\nwidth 6\nmap\n......\n",
+    )
+    .unwrap();
+    let keys = "bodies.pose_noise = 0.05\nrobots = [{ at = ['dock'] }]\ntask = [{ stops = ['desk', 'dock'] }]
+resources = [{ name = 'lift', kind = 'lift', stops = ['below', 'above'] }]";
+    let summary = summary(
+        "ghost-ride",
+        maps.join("site.toml").to_str().unwrap(),
+        keys,
+        "--no-traffic",
+    );
+    assert_eq!(summary["tasks"]["done"], 1);
+}

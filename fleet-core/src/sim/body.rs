@@ -620,6 +620,10 @@ impl drive::Body for Body {
         self.level()
     }
 
+    fn rides_lifts(&self) -> bool {
+        true
+    }
+
     fn stops_by_itself(&self) -> bool {
         true
     }
