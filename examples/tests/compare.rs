@@ -7,3 +7,4 @@ mod results;
 mod runs;
 #[cfg(unix)]
 mod signals;
+mod sites;

@@ -42,15 +42,21 @@ pub(super) fn judge(pass: &[Key], records: &Records) -> [Verdict; 4] {
     let pairs = pass
         .iter()
         .flat_map(|large| pass.iter().map(|small| [*small, *large]));
-    let pairs = pairs.filter(|[small, large]| small.robots < large.robots && small.seconds == large.seconds);
+    let pairs = pairs.filter(|[small, large]| small.robots < large.robots);
     let longer = pass
         .iter()
         .map(|key| longer(*key))
         .filter(|key| records.get(*key).is_some());
     [
-        worst(pairs.map(|pair| confirmed(no_harm, pair, records))),
-        worst(pass.iter().map(|key| confirmed(rate_lasts, [*key], records))),
-        worst(pass.iter().map(|key| confirmed(urgency_wins, [*key], records))),
+        worst(pairs.map(|pair| confirmed([no_harm; 2], pair, records))),
+        worst(
+            pass.iter()
+                .map(|key| confirmed([rate_lasts, rate_recovers], [*key], records)),
+        ),
+        worst(
+            pass.iter()
+                .map(|key| confirmed([urgency_wins; 2], [*key], records)),
+        ),
         worst(
             pass.iter()
                 .copied()
@@ -78,9 +84,13 @@ fn worst(verdicts: impl Iterator<Item = Verdict>) -> Verdict {
     verdicts.min_by_key(rank).unwrap_or(Verdict::Unknown)
 }
 
-fn confirmed<const RUNS: usize>(law: Law<RUNS>, keys: [Key; RUNS], records: &Records) -> Verdict {
+fn confirmed<const RUNS: usize>(
+    [law, of_longer]: [Law<RUNS>; 2],
+    keys: [Key; RUNS],
+    records: &Records,
+) -> Verdict {
     let again = keys.map(longer);
-    match (at_once(law, keys, records), at_once(law, again, records)) {
+    match (at_once(law, keys, records), at_once(of_longer, again, records)) {
         (Verdict::Fails(miss), Verdict::Unknown) => Verdict::Doubted(miss, again.to_vec()),
         (Verdict::Fails(_), second) => second,
         (first, _) => first,
@@ -100,24 +110,32 @@ fn at_once<const RUNS: usize>(law: Law<RUNS>, keys: [Key; RUNS], records: &Recor
 }
 
 fn no_harm([small, large]: [&Record; 2]) -> Option<String> {
-    let (few, many) = (small.done(), large.done());
-    (10.0 * many < 9.0 * few || many == 0.0)
-        .then(|| format!("they deliver {many}, and {} robots {few}", small.key.robots))
+    let (few, many) = (small.per_hour(), large.per_hour());
+    (10.0 * many < 9.0 * few || many == 0.0).then(|| {
+        format!(
+            "they deliver {many:.0} an hour, and {} robots {few:.0}",
+            small.key.robots
+        )
+    })
 }
 
 fn rate_lasts([run]: [&Record; 1]) -> Option<String> {
-    let [middle, last] =
-        [1, 2].map(|third| f64::from(run.delivered[third]) / run.not_charging[third].max(0.01));
+    decline(run, 1, "middle")
+        .or_else(|| (run.blocked > 0).then(|| format!("{} blocked at the end", run.blocked)))
+}
+
+/// The run that missed is the first third of the longer one. After a collapse for good, the other two are equal.
+fn rate_recovers([run]: [&Record; 1]) -> Option<String> {
+    rate_lasts([run]).or_else(|| decline(run, 0, "first"))
+}
+
+fn decline(run: &Record, third: usize, name: &str) -> Option<String> {
+    let [before, last] = [third, 2].map(|k| f64::from(run.delivered[k]) / run.not_charging[k].max(0.01));
     if last == 0.0 {
-        Some("the last third delivers nothing".into())
-    } else if last < 0.85 * middle {
-        Some(format!(
-            "the last third delivers {:.2} of the middle third",
-            last / middle
-        ))
-    } else {
-        (run.blocked > 0).then(|| format!("{} blocked at the end", run.blocked))
+        return Some("the last third delivers nothing".into());
     }
+    (last < 0.85 * before)
+        .then(|| format!("the last third delivers {:.2} of the {name} third", last / before))
 }
 
 fn urgency_wins([run]: [&Record; 1]) -> Option<String> {

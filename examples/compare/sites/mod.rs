@@ -25,7 +25,7 @@ use crate::Error;
 use crate::loads::Shared;
 use draw::Site;
 use laws::Verdict;
-use record::{Key, Records};
+use record::{Key, Mode, Records};
 use study::Study;
 
 /// With `--check`, each run must deliver this share of its baseline.
@@ -59,7 +59,7 @@ pub(crate) fn compare(options: &Options, shared: &Shared) -> Result<ExitCode, Er
             .filter_map(Verdict::miss)
             .flat_map(|miss| miss.runs.clone());
         write_scenarios(site, BTreeSet::from_iter(missed), &options.failures)?;
-        faults.extend(overlaps(&study.pass(site), &records));
+        faults.extend(overlaps(site, &records));
         if shared.check {
             faults.extend(losses(&study.pass(site), &records, &baseline));
         }
@@ -79,11 +79,12 @@ pub(crate) fn compare(options: &Options, shared: &Shared) -> Result<ExitCode, Er
 fn read_baseline(study: &Study, path: &Path) -> Result<Records, String> {
     let baseline = Records::read(path).map_err(|why| format!("--baseline {why}"))?;
     let mut keys = study.sites.iter().flat_map(|site| study.pass(site));
-    match keys.any(|key| baseline.get(key).is_some()) {
-        true => Ok(baseline),
-        false => Err(format!(
-            "--baseline {}: has none of these runs: give the same --sites, --robots and --duration",
-            path.display()
+    match keys.find(|key| baseline.get(*key).is_none()) {
+        None => Ok(baseline),
+        Some(key) => Err(format!(
+            "--baseline {}: lacks the run of {}: give the --sites, --robots and --duration that it has",
+            path.display(),
+            output::name(key)
         )),
     }
 }
@@ -98,11 +99,11 @@ fn write_scenarios(site: &Site, runs: impl IntoIterator<Item = Key>, folder: &Pa
 }
 
 /// Throughput is worth nothing if bodies touch.
-fn overlaps(pass: &[Key], records: &Records) -> Vec<String> {
-    let keys = pass.iter().flat_map(|key| [*key, laws::longer(*key)]);
-    let keys = keys.filter(|key| records.get(*key).is_some_and(|run| run.overlaps > 0));
-    keys.map(|key| format!("{}: robots overlapped", output::name(key)))
-        .collect()
+fn overlaps(site: &Site, records: &Records) -> impl Iterator<Item = String> {
+    let runs = records
+        .of_site(site.seed)
+        .filter(|run| run.key.mode != Mode::Ghosts && run.overlaps > 0);
+    runs.map(|run| format!("{}: robots overlapped", output::name(run.key)))
 }
 
 /// The laws that a site misses, unless its baseline does too, and the runs that deliver too little.
@@ -112,7 +113,9 @@ fn losses(pass: &[Key], records: &Records, baseline: &Records) -> Vec<String> {
         .into_iter()
         .zip(laws::judge(pass, baseline));
     for (law, (now, before)) in (1..).zip(verdicts) {
-        if let (Some(miss), None) = (now.miss(), before.miss()) {
+        if let Verdict::Fails(miss) = now
+            && !matches!(before, Verdict::Fails(_))
+        {
             losses.push(format!("site {} misses law {law}", miss.runs[0].site));
         }
     }

@@ -46,7 +46,7 @@ fn by_fleet(study: &Study, site: &Site, value: impl Fn(Key) -> Option<String>) -
 }
 
 fn sites(study: &Study, records: &Records) -> String {
-    let rate = |run: &Record| format!("{:.0}", run.done() * 3600.0 / f64::from(run.key.seconds));
+    let rate = |run: &Record| format!("{:.0}", run.per_hour());
     let row = |site: &Site| {
         let long = study.long_run(site).and_then(|key| records.get(key));
         let mut row = vec![

@@ -57,6 +57,10 @@ impl Record {
     pub(super) fn done(&self) -> f64 {
         self.delivered.into_iter().map(f64::from).sum()
     }
+
+    pub(super) fn per_hour(&self) -> f64 {
+        self.done() * 3600.0 / f64::from(self.key.seconds)
+    }
 }
 
 /// Two decimals keep the file short.
@@ -105,6 +109,10 @@ impl Records {
 
     pub(super) fn get(&self, key: Key) -> Option<&Record> {
         self.runs.iter().find(|run| run.key == key)
+    }
+
+    pub(super) fn of_site(&self, seed: u32) -> impl Iterator<Item = &Record> {
+        self.runs.iter().filter(move |run| run.key.site == seed)
     }
 
     pub(super) fn add(&mut self, record: Record) {

@@ -83,8 +83,11 @@ impl Study {
             Mode::Ghosts | Mode::Nearest => site.with_backlog(key.robots, key.seconds),
             Mode::FleetStream | Mode::NearestStream => {
                 let most = records.get(self.key(site, Mode::Nearest, key.robots));
-                let count = most.map_or(0.0, |run| STREAM * run.done()) as usize;
-                site.with_stream(key.robots, key.seconds, count.max(1))
+                site.with_stream(
+                    key.robots,
+                    key.seconds,
+                    most.map_or(0.0, |run| STREAM * run.per_hour()),
+                )
             }
         }
     }

@@ -7,7 +7,7 @@ use fleet_core::ledger::Phase;
 use fleet_core::sim::{Doing, Happening, Observer, Sim};
 use fleet_core::{Condition, Event, Node, Place, RobotId, Task, TaskId, Time};
 
-/// A critical order for which nobody has set out for this long is overdue. Or else a fleet could pass by leaving it.
+/// At the end, a critical order is also overdue if it is this old and nobody has set out for it.
 const NEGLECTED: f64 = 600.0;
 
 pub(super) struct Order {

@@ -37,7 +37,8 @@ impl Kind {
         }
     }
 
-    pub(super) fn draw(self, dice: &mut Dice) -> Plan {
+    /// `round` counts the floors of this kind. It gives the number of lifts, so that a few seeds have each.
+    pub(super) fn draw(self, dice: &mut Dice, round: usize) -> Plan {
         let stations = dice.between(26, 34);
         let mut plan = match self {
             Kind::Hall => hall(dice),
@@ -45,7 +46,7 @@ impl Kind {
             Kind::Rooms => rooms(dice),
             Kind::Corridors => corridors(dice),
             Kind::Lanes => lanes(dice, stations),
-            Kind::Levels => levels(dice),
+            Kind::Levels => levels(dice, 4 - round % 3),
         };
         plan.add_stations(dice, plan.cells(|cell| plan.is_open(cell)), stations);
         plan.add_bays(dice);
@@ -193,7 +194,7 @@ const fn direction(dice: &mut Dice, street: usize, last: usize) -> Option<isize>
 }
 
 /// Two levels with machines on them, and two to four lifts in the west and east walls.
-fn levels(dice: &mut Dice) -> Plan {
+fn levels(dice: &mut Dice, lift_count: usize) -> Plan {
     let (width, height) = (dice.between(26, 32), dice.between(15, 18));
     let mut lifts = vec![
         Cell::at(0, 4),
@@ -202,7 +203,7 @@ fn levels(dice: &mut Dice) -> Plan {
         Cell::at(width + 1, height - 3),
     ];
     dice.shuffle(&mut lifts);
-    lifts.truncate(dice.between(2, 4));
+    lifts.truncate(lift_count);
     let [mut plan, upper] = [(); 2].map(|()| {
         let mut level = Plan::new(width, height, Tile::Free);
         for x in (7..width - 6).step_by(6) {

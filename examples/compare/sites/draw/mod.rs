@@ -45,7 +45,7 @@ impl Site {
             kind,
             strategy: STRATEGIES[(round + floor) % STRATEGIES.len()],
             has_long_run: round % 4 == LONG[floor],
-            plan: kind.draw(&mut Dice::new(seed, 1)),
+            plan: kind.draw(&mut Dice::new(seed, 1), round),
             robots: Robots::draw(&mut Dice::new(seed, 2)),
         }
     }
@@ -69,12 +69,12 @@ impl Site {
         text
     }
 
-    /// The scenario in which `count` orders come at random times.
-    pub(super) fn with_stream(&self, robots: usize, seconds: u32, count: usize) -> String {
-        let mut dice = Dice::new(self.seed, 4);
-        let mut times: Vec<usize> = (0..count)
-            .map(|_| dice.between(0, seconds as usize - 1))
-            .collect();
+    /// The scenario in which orders come at random times. None comes in the last quarter: else it would cost least to
+    /// leave the last ones undone.
+    pub(super) fn with_stream(&self, robots: usize, seconds: u32, per_hour: f64) -> String {
+        let (mut dice, until) = (Dice::new(self.seed, 4), seconds * 3 / 4);
+        let count = (per_hour * f64::from(until) / 3600.0).max(1.0) as usize;
+        let mut times: Vec<usize> = (0..count).map(|_| dice.between(0, until as usize)).collect();
         times.sort_unstable();
         let mut text = format!("duration = {seconds}\n{}", self.fleet(robots));
         text.extend(

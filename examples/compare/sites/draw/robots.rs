@@ -44,7 +44,7 @@ impl Robots {
     /// The table `[bodies]`, and the beginning of `[traffic]`.
     pub(super) fn common_tables(&self) -> String {
         format!(
-            "\n[bodies]\nacceleration = {:?}\nturning_rate = {:?}\npose_noise = {:?}\n\n\
+            "\n[bodies]\nacceleration = {:?}\nturning_rate = {:?}\npose_noise = {:?}\ngrowing_drives = true\n\n\
              [traffic]\nradius = {:?}\ntolerance = {:?}\n",
             self.acceleration, self.turning_rate, self.pose_error, self.sizes[0].0, self.tolerance
         )
@@ -64,7 +64,8 @@ impl Robots {
     pub(super) fn battery(&self, robot: usize) -> String {
         let percent = 22 + robot * 43 % 69;
         format!(
-            "battery = {{ capacity = {}, level = 0.{percent}, reserve = 0.15, per_metre = 140, per_second = 80 }}\n",
+            "charging_time = 1800\n\
+             battery = {{ capacity = {}, level = 0.{percent}, reserve = 0.15, per_metre = 140, per_second = 80 }}\n",
             self.capacity
         )
     }
