@@ -31,7 +31,7 @@ def legs(simulate: Path, scenario: str, option: str) -> Legs:
         Path(folder, "tour.toml").write_text(scenario, encoding="utf-8")
         command = [str(simulate), "tour.toml", option, "--json", "--quiet", "--no-report", "--trace", "trace"]
         run = subprocess.run(command, cwd=folder, capture_output=True, text=True, check=False)
-        if run.returncode == 1:
+        if run.returncode == 1 and option == "--traffic":
             raise RefusedError(run.stderr.strip())
         if not run.stdout:
             sys.exit(run.stderr)
@@ -41,8 +41,8 @@ def legs(simulate: Path, scenario: str, option: str) -> Legs:
     return [(a[1:] + b[1:], b[0] - a[0]) for a, b in pairwise(stops)] if summary["tasks"]["done"] else []
 
 
-def ratios(args: argparse.Namespace, file: Path, bodies: str) -> list[float]:
-    """Returns the ghost's time divided by the other's, for each tour that traffic control finishes."""
+def ratios(args: argparse.Namespace, file: Path, bodies: str) -> list[tuple[float, int]]:
+    """Returns the ghost's time divided by the other's, and the number of legs, for each tour that traffic control finishes."""
     found = []
     for seed in args.seeds:
         scenario = f"map = {json.dumps(str(file.resolve()))}\nseed = {seed}\n{bodies}robots = [{{}}]\n"
@@ -51,7 +51,7 @@ def ratios(args: argparse.Namespace, file: Path, bodies: str) -> list[float]:
         if led and not ghost:
             sys.exit(f"only the ghost does not finish:\n{scenario}")
         if both := [(a[1], b[1]) for a, b in zip(ghost, led, strict=False) if a[0] == b[0]]:
-            found.append(sum(seconds for seconds, _ in both) / sum(seconds for _, seconds in both))
+            found.append((sum(seconds for seconds, _ in both) / sum(seconds for _, seconds in both), len(both)))
     return found
 
 
@@ -77,8 +77,9 @@ def main() -> None:
         if not all(found.values()):
             print(f"left out: {file}: traffic control drives no leg of the tours")
             continue
-        print(*(f"{name} {max(tours):.3f}" for name, tours in found.items()), file, sep="  ", flush=True)
-        worst.append(max(max(tours) for tours in found.values()))
+        count = sum(count for tours in found.values() for _, count in tours)
+        print(*(f"{name} {max(tours)[0]:.3f}" for name, tours in found.items()), f"{count} legs", file, sep="  ", flush=True)
+        worst.append(max(max(tours)[0] for tours in found.values()))
     if not worst:
         sys.exit("no map was compared")
     print(f"on {len(worst)} maps, a ghost takes at most {max(worst):.3f} times as long")

@@ -295,7 +295,7 @@ fn the_store_of_the_manual_needs_what_the_page_says() {
     says(page, &fs::read_to_string(source.join("site.toml")).unwrap());
     let results = json(
         &folder,
-        "site.toml --tasks orders.csv --at-release --robots 4,5 --chargers 1,2 --seeds 1",
+        "site.toml --tasks orders.csv --at-release --robots 6,7 --chargers 2,3 --seeds 1",
     );
     says(page, results["verdict"]["text"].as_str().unwrap());
     assert_eq!(results["verdict"]["cautions"], json!([]));
