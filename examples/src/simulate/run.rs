@@ -230,13 +230,19 @@ impl Run {
             &self.watcher.waits,
             self.sim.now().as_secs_f64(),
         );
-        // The hour in which the run has waited for a sign of life is no part of its rate.
+        // The hour in which the run has waited for a sign of life is no part of its rate, unless orders came in it.
         let last_work = self
             .watcher
             .recorder
             .still_since()
             .filter(|_| self.stands_still());
-        let mut throughput = log.throughput(self.warm_up, last_work.map_or(now, |at| at.as_secs_f64()));
+        let arrivals = input
+            .scenario
+            .tasks
+            .iter()
+            .map(|timed| timed.arrival().as_secs_f64());
+        let until = last_work.map_or(now, |at| arrivals.fold(at.as_secs_f64(), f64::max).min(now));
+        let mut throughput = log.throughput(self.warm_up, until);
         // Into a pool, orders come as fast as the fleet does them.
         throughput
             .offered_per_hour
@@ -278,6 +284,7 @@ impl Run {
         if let Some(site) = site {
             // The floor of the scenario does not tell keep-out areas from walls.
             report.map = Some(MapPicture::of_site(site.map()).0);
+            rooms.set_places(site.map().places());
         }
         Page {
             report,

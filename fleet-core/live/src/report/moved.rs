@@ -81,6 +81,9 @@ pub fn write_with_rooms(
         };
         site.get_or_insert_with(|| json!({}))["waits"] = waits.iter().map(wait).collect();
     }
+    if !rooms.places.is_empty() {
+        site.get_or_insert_with(|| json!({}))["places"] = json!(rooms.places);
+    }
     if let Some(waiting) = rooms.waits_to_json() {
         site.get_or_insert_with(|| json!({}))["waiting"] = waiting;
     }

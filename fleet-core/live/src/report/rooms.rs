@@ -1,9 +1,9 @@
-//! The size of each robot in a run, the room that it held over time, and when it waited.
+//! The size of each robot in a run, the room that it held over time, when it waited, and the names of the places.
 
 use std::collections::BTreeMap;
 
-use fleet_core::RobotId;
 use fleet_core::movement::FloorView;
+use fleet_core::{Point, RobotId};
 use serde_json::{Value, json};
 
 use crate::shapes::{Room, room};
@@ -23,6 +23,7 @@ pub struct Rooms {
     next: f64,
     points: usize,
     causes: Vec<String>,
+    pub(super) places: Vec<(String, [f64; 2])>,
 }
 
 #[derive(Clone, Debug)]
@@ -85,6 +86,15 @@ impl Rooms {
         for (track, waits) in self.robots.iter_mut().zip(waits) {
             track.waits = waits;
         }
+    }
+
+    /// Makes the report name these places of the map.
+    pub fn set_places<'a>(&mut self, places: impl IntoIterator<Item = (&'a str, Point)>) {
+        self.places = Vec::from_iter(
+            places
+                .into_iter()
+                .map(|(name, at)| (name.to_owned(), [at.x(), at.y()])),
+        );
     }
 
     /// The data of the page. `None` if no robot has waited.
