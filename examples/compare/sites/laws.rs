@@ -140,10 +140,8 @@ fn decline(run: &Record, third: usize, name: &str) -> Option<String> {
 
 fn urgency_wins([run]: [&Record; 1]) -> Option<String> {
     let (in_time, overdue) = (u64::from(run.in_time), u64::from(run.overdue));
-    match in_time + overdue {
-        0 => Some("no critical order was done".into()),
-        all => (10 * in_time < 9 * all).then(|| format!("{in_time} of {all} critical orders in time")),
-    }
+    let all = in_time + overdue;
+    (10 * in_time < 9 * all).then(|| format!("{in_time} of {all} critical orders in time"))
 }
 
 fn nobody_is_needed([run]: [&Record; 1]) -> Option<String> {

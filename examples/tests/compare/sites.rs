@@ -64,7 +64,10 @@ fn the_sites_of_the_baseline_never_change() {
     let hash = files
         .flat_map(|file| fs::read(file).unwrap())
         .fold(0xcbf2_9ce4_8422_2325, fnv);
-    assert_eq!(hash, 0, "benches/sites.json rests on these files");
+    assert_eq!(
+        hash, 7_433_548_545_488_537_677,
+        "benches/sites.json rests on these files"
+    );
 }
 
 #[test]

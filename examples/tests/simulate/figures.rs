@@ -165,9 +165,11 @@ fn too_few_chargers_are_named() {
         let keys = deliveries("east", 2)
             .replace("capacity = [1]", battery)
             .replace("pool = 12", "")
-            .replace("count = 200", "count = 2");
+            .replace("count = 200", "count = 1, arrivals.start = 399");
         let summary = figures(&halls(test, 0, 0, &(keys + charger)), flags);
         assert_costliest(&summary, "charger", "chargers");
+        // Five robots wait nearly all the time, also between their tries at a plain charger.
+        assert!(number(&summary["waits"][0]["seconds"]) > 1500.0, "{summary}");
         assert!(number(&summary["robot_time"]["charging"]) > 200.0, "{summary}");
     }
 }
@@ -191,21 +193,13 @@ fn a_short_stop_for_a_pallet_is_not_blamed_on_the_fleet() {
 }
 
 #[test]
-fn a_robot_that_is_cut_off_with_a_task_is_not_idle() {
-    let keys = "robots = [{ at = [[0, 3]] }]\ntask = [{ stops = [[12, 3]] }]
-        partition = [{ robots = 'all', from = 3, until = 100 }]";
-    let summary = figures(&halls("outage", 0, 0, keys), "");
-    assert_costliest(&summary, "other", "no lease");
-    assert!(number(&summary["robot_time"]["waiting"]) > 80.0, "{summary}");
-}
-
-#[test]
 fn the_rate_leaves_out_the_warm_up_and_overdue_orders_are_late() {
     // The robot does an order in 100 s, and one arrives in 50 s.
     let order = |k| {
         format!(
-            "[[task]]\nat = {}\nstops = [[0, 0]]\nservice = 100\ndue = 75\n",
-            1000 + 50 * k
+            "[[task]]\nat = {}\nstops = [[0, 0]]\nservice = 100\ndue = {}\n",
+            1000 + 50 * k,
+            1075 + 50 * k
         )
     };
     let keys = format!(

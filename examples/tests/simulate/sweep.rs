@@ -67,6 +67,24 @@ fn a_fleet_that_stands_still_near_the_end_does_not_keep_up() {
 }
 
 #[test]
+fn a_dead_fleet_has_no_good_rate_and_no_fleet_beats_its_orders() {
+    let folder = site(
+        "dead",
+        "",
+        "battery = { capacity = 200, per_second = 1 }",
+        &waves(1),
+    );
+    let dead = &json(&folder, "s.toml --robots 4 --seeds 1")["rows"][0]["runs"][0];
+    assert_eq!(dead["throughput"]["until"], 472.0);
+    says(&dead["unfinished_by_cause"], "run empty");
+    let ended = simulate(
+        &site("target", "", "", &waves(1)),
+        "s.toml --robots 4 --seeds 1 --target 900",
+    );
+    says(ended.out, "Only 450 orders arrive");
+}
+
+#[test]
 fn orders_after_the_end_are_not_owed() {
     let orders = ["count = 18", "count = 2, arrivals.start = 900"].map(String::from);
     let results = json(
@@ -298,5 +316,8 @@ fn the_store_of_the_manual_needs_what_the_page_says() {
         "site.toml --tasks orders.csv --at-release --robots 6,7 --chargers 2,3 --seeds 1",
     );
     says(page, results["verdict"]["text"].as_str().unwrap());
-    assert_eq!(results["verdict"]["cautions"], json!([]));
+    assert_eq!(
+        results["verdict"]["cautions"],
+        json!(["One seed can be lucky. Confirm the answer with several."])
+    );
 }

@@ -28,8 +28,6 @@ pub(super) enum Cause {
     Release,
     Team,
     NoWay,
-    /// The robot's lease has run out.
-    Outage,
     /// Nobody is in the way: the fleet has yet to grant the floor, or to store a commitment.
     Fleet,
 }
@@ -109,7 +107,6 @@ impl Cause {
             Cause::Obstacle(point) => ("other", format!("obstacle near {}", at(point))),
             Cause::Release => ("other", RELEASE.into()),
             Cause::Team => ("other", "rest of the team".into()),
-            Cause::Outage => ("other", "no lease".into()),
             Cause::NoWay => ("other", "no way to the goal".into()),
             Cause::Fleet => ("other", "answers of the fleet".into()),
         }

@@ -60,8 +60,8 @@ impl RobotTime {
             sum.idle += time.idle;
             sum.broken += time.broken;
         }
-        sum.waiting += waits.hindered();
-        sum.idle = (sum.idle - waits.hindered()).max(0.0);
+        sum.waiting += waits.without_charger();
+        sum.idle = (sum.idle - waits.without_charger()).max(0.0);
         sum
     }
 }

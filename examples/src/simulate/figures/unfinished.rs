@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use fleet_core::ledger::TaskRecord;
-use fleet_core::sim::Sim;
+use fleet_core::sim::{Doing, Sim};
 use fleet_core::{Blockage, BlockedDrive, Condition, Node, Place, Point, TaskId, Waiting};
 use serde::Serialize;
 use uuid::Uuid;
@@ -41,13 +41,19 @@ impl Unfinished {
             return Vec::new();
         };
         let names = Names::of(scenario);
+        // A witness only knows that such robots are silent.
+        let is_dead = sim.bodies().all(|body| body.doing == Doing::Broken);
         let one = |record: &TaskRecord| {
             let (id, (cause, why)) = (record.task.id(), explain(leader, sim, record, &names, site));
             Unfinished {
                 id,
                 task: names.task(id.uuid()),
                 why,
-                cause,
+                cause: if is_dead {
+                    "all robots have broken down or run empty".into()
+                } else {
+                    cause
+                },
             }
         };
         leader

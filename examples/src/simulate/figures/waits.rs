@@ -19,6 +19,8 @@ const PERIOD: f64 = 1.0;
 const NOTHING: f64 = 1e-9;
 /// Crowds and obstacles within this many metres of an earlier one count as that.
 const SAME_SPOT: f64 = 8.0;
+/// A robot that finds a plain charger taken tries again within this many seconds.
+const RETRY: f64 = 130.0;
 /// The report shows this many waits. They take about 2 MB of the page.
 const SHOWN: usize = 100_000;
 
@@ -28,12 +30,14 @@ pub(crate) struct Waits {
     resources: Vec<Resource>,
     /// The resources that each robot has last asked for on its way.
     wanted: BTreeMap<NodeId, Vec<String>>,
+    /// When each robot was last sent to a charger, unless it has got there.
+    sent: BTreeMap<NodeId, f64>,
     spots: (Buckets, Vec<Point>),
     looked: f64,
     robots: Vec<Account>,
     seconds: BTreeMap<Cause, f64>,
-    /// The idle seconds in which robots had no free charger, or had lost the fleet.
-    hindered: f64,
+    /// The idle seconds in which robots had no goal because no charger was free.
+    without_charger: f64,
     /// How many more waits the report can show.
     room: usize,
 }
@@ -59,26 +63,42 @@ impl Waits {
                 .map(|rules| Jams::new(rules.roadmap(), resources, travel())),
             resources: resources.clone(),
             wanted: BTreeMap::new(),
+            sent: BTreeMap::new(),
             spots: (Buckets::new(SAME_SPOT, []), Vec::new()),
             looked: 0.0,
             robots: input.scenario.robots.iter().map(|_| Account::default()).collect(),
             seconds: BTreeMap::new(),
-            hindered: 0.0,
+            without_charger: 0.0,
             room: if for_report { SHOWN } else { 0 },
         }
     }
 
     pub(crate) fn observe(&mut self, happening: &Happening<'_>) {
-        if let Happening::Event {
-            node,
-            event:
-                Event::Resource {
-                    purpose: Purpose::Way,
-                    change: Change::Waiting(names),
-                },
-        } = happening
-        {
-            self.wanted.insert(*node, names.clone());
+        match happening {
+            Happening::Event {
+                node,
+                event:
+                    Event::Resource {
+                        purpose: Purpose::Way,
+                        change: Change::Waiting(names),
+                    },
+            } => {
+                self.wanted.insert(*node, names.clone());
+            }
+            Happening::Event {
+                node,
+                event: Event::Charge { .. },
+            } => {
+                self.sent.insert(*node, self.looked);
+            }
+            Happening::Body {
+                robot,
+                doing: Doing::Charging,
+                ..
+            } => {
+                self.sent.remove(&robot.node());
+            }
+            _ => {}
         }
     }
 
@@ -92,7 +112,11 @@ impl Waits {
     pub(crate) fn look(&mut self, sim: &Sim) {
         let now = sim.now().as_secs_f64();
         let span = [std::mem::replace(&mut self.looked, now), now];
-        let bodies: Vec<BodyView> = sim.bodies().collect();
+        let mut bodies: Vec<BodyView> = sim.bodies().collect();
+        self.sent.retain(|_, at| now <= *at + RETRY);
+        for body in &mut bodies {
+            body.needs_charge |= self.sent.contains_key(&body.robot.node());
+        }
         let waited: Vec<f64> = bodies
             .iter()
             .enumerate()
@@ -116,12 +140,8 @@ impl Waits {
     fn take_seconds(&mut self, robot: usize, body: &BodyView) -> f64 {
         let (account, time) = (&mut self.robots[robot], body.time);
         let idle = time.idle - std::mem::replace(&mut account.idle, time.idle);
-        let queued = if lacks_charger(body) || lacks_fleet(body) {
-            idle
-        } else {
-            0.0
-        };
-        self.hindered += queued;
+        let queued = if lacks_charger(body) { idle } else { 0.0 };
+        self.without_charger += queued;
         queued + time.waiting - std::mem::replace(&mut account.waiting, time.waiting)
     }
 
@@ -129,7 +149,6 @@ impl Waits {
     fn stated_cause(&self, sim: &Sim, body: &BodyView) -> Cause {
         match body.standstill {
             _ if lacks_charger(body) => Cause::Chargers,
-            _ if lacks_fleet(body) => Cause::Outage,
             Some(Standstill::Resource) => self.awaited(sim, body).unwrap_or(Cause::Fleet),
             Some(Standstill::Blocked) => body
                 .place
@@ -195,8 +214,8 @@ impl Waits {
         &self.seconds
     }
 
-    pub(super) const fn hindered(&self) -> f64 {
-        self.hindered
+    pub(super) const fn without_charger(&self) -> f64 {
+        self.without_charger
     }
 
     pub(crate) fn add_to(&self, rooms: &mut Rooms, input: &Input) {
@@ -215,13 +234,4 @@ impl Waits {
 
 fn lacks_charger(body: &BodyView) -> bool {
     body.needs_charge && body.doing == Doing::Idle && body.goal.is_none()
-}
-
-/// Whether the robot has a goal, but no right to act.
-const fn lacks_fleet(body: &BodyView) -> bool {
-    body.goal.is_some()
-        && matches!(
-            body.standstill,
-            Some(Standstill::Permit | Standstill::Node | Standstill::Outside)
-        )
 }

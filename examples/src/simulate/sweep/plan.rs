@@ -51,7 +51,12 @@ impl Plan {
                 .tasks
                 .iter()
                 .any(|timed| timed.at.is_zero() && !timed.arrival().is_zero());
+        let end = args.duration.or(scenario.duration);
+        let is_cut_short = end.is_some_and(|end| scenario.tasks.iter().any(|timed| timed.arrival() > end));
         let cautions = [
+            (seeds.len() == 1).then_some("One seed can be lucky. Confirm the answer with several."),
+            is_cut_short.then_some("Some orders come after the end of the run, and were left out."),
+            (!chargers::are_needed(scenario)).then_some("Robots never charge. Give them a `battery`."),
             is_foreseen.then_some("The fleet knows all orders from the start. If yours will not, add --at-release."),
             (!input.control.is_on()).then_some("Robots pass through each other, so nothing jams. On a map, add --traffic."),
             (!brakes).then_some("Robots stop and turn instantly. Give a site's robots an `acceleration`, or a scenario `[bodies]`."),

@@ -40,8 +40,9 @@ impl Verdict {
                 format!("The smallest fleet that keeps up: {}.", row.size),
                 why_this(row, rows),
             ),
+            Some(_) if interrupted => ("No fleet has kept up with all seeds.".into(), Vec::new()),
             Some(row) if plan.criterion.sets_a_pace() || row.keeps_up.is_some() => {
-                ("None of these fleets keeps up.".into(), why_none(row, rows))
+                ("None of these fleets keeps up.".into(), why_none(plan, row, rows))
             }
             Some(row) => without_pace(row, rows),
         };
@@ -107,7 +108,7 @@ fn why_this(row: &Row, rows: &[Row]) -> Vec<String> {
     why
 }
 
-fn why_none(row: &Row, rows: &[Row]) -> Vec<String> {
+fn why_none(plan: &Plan, row: &Row, rows: &[Row]) -> Vec<String> {
     let mut why = vec![format!(
         "The closest is {}, at {:.0} orders an hour.",
         row.size,
@@ -122,7 +123,13 @@ fn why_none(row: &Row, rows: &[Row]) -> Vec<String> {
                 .map(|it| format!("Most of those left: {}.", it.cause)),
         );
     }
-    why.extend(limit(row, rows));
+    let offered = row.offered().filter(|_| plan.criterion.demand == Demand::Stream);
+    match offered.filter(|rate| Some(*rate) < plan.criterion.target) {
+        Some(rate) => why.push(format!(
+            "Only {rate:.0} orders arrive in an hour: give more, or a lower --target."
+        )),
+        None => why.extend(limit(row, rows)),
+    }
     why
 }
 
@@ -181,7 +188,7 @@ fn limit(best: &Row, rows: &[Row]) -> Vec<String> {
     {
         Some(("charger", _)) => "The chargers are the limit: try more, or faster ones.".into(),
         _ if row.runs.iter().any(|run| run.ran_empty > 0) => {
-            "Batteries run empty: try more chargers, or a larger `reserve`.".into()
+            "Batteries run empty: try more chargers, or a larger `reserve`. Check that `capacity` is in joules.".into()
         }
         Some(("station", place)) => {
             format!("The limit is {place}: shorten the work there, or add a station.")
@@ -193,7 +200,7 @@ fn limit(best: &Row, rows: &[Row]) -> Vec<String> {
                 .into()
         }
         None if is_larger => "More robots gained little: see the report of one run.".into(),
-        None => "Robots are busy, and seldom wait: try more robots.".into(),
+        None => "Robots seldom wait: try more robots.".into(),
     };
     time(row).chain([advice]).collect()
 }
