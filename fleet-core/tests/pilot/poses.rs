@@ -7,8 +7,8 @@ use fleet_core::movement::{RoadmapBuilder, Rules};
 use fleet_core::orders::{Command, Order, Outcome, Refusal, Stage};
 use fleet_core::{Condition, Euclidean, Point, RobotId};
 
-use super::rig::{Cart, Site, config, task};
-use super::traffic::{corridor, way};
+use super::rig::{Cart, Site, config, door, task};
+use super::traffic::{corridor, rules, way};
 
 pub(super) const fn id(robot: usize) -> RobotId {
     RobotId::from_u128(10 + robot as u128)
@@ -245,4 +245,17 @@ fn a_new_map_excuses_no_jump_of_a_body_that_had_no_pose() {
     site.wait(1);
     (site.cart_mut(0).is_lost, site.cart_mut(0).noise) = (false, 9.0);
     site.assert_stands(0, Standstill::DoubtedPose);
+}
+
+#[test]
+fn a_robot_that_restarts_in_a_door_with_a_wrong_pose_keeps_the_door() {
+    let mut config = config();
+    config.resources = vec![door()];
+    let mut site = Site::new(config, [Cart::at(0.0)]);
+    site.chief.node_mut().control_movement(rules(1)).unwrap();
+    site.submit(task(1, &[10.0]));
+    site.until("it is in the door", |site| site.cart(0).x > 5.0);
+    site.restart(0, Cart::at(18.0));
+    site.wait(60);
+    assert_eq!((is_doubted(&site, 0), site.holders()), (true, 1));
 }

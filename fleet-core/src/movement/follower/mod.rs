@@ -20,9 +20,6 @@ use crate::place::Point;
 use crate::planted::{self, Bug};
 use crate::time::Time;
 
-/// Until the table has a claim, that covers a body within this many metres.
-const CLAIMED: f64 = 0.15;
-
 /// What the robot loop knows of the body.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Hash, Debug)]
 pub(crate) struct Posture {
@@ -277,7 +274,8 @@ impl Follower {
         }
         let covers = |here: Point| {
             let is_near = |holding: &Holding| {
-                holding.at.distance(here) <= CLAIMED + 2.0 * posture.footprint.pose_error()
+                holding.at.distance(here)
+                    <= self.whereabouts.tolerance() + 2.0 * posture.footprint.pose_error()
             };
             self.holding
                 .as_ref()

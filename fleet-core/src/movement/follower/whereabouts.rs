@@ -2,6 +2,8 @@
 
 use alloc::vec::Vec;
 
+use ordered_float::OrderedFloat;
+
 use crate::movement::footprint::{Footprint, metres};
 use crate::movement::message::{Sightings, Steps};
 use crate::movement::roadmap::is_on;
@@ -23,6 +25,7 @@ pub(super) struct Whereabouts {
     has_held: bool,
     tickets: Vec<u32>,
     latest: Sightings,
+    tolerance: OrderedFloat<f64>,
 }
 
 impl Whereabouts {
@@ -38,9 +41,15 @@ impl Whereabouts {
         if self.tickets.contains(&ticket) {
             (self.has_held, self.tickets) = (true, Vec::new());
         }
+        self.tolerance = steps.map_or(self.tolerance, |steps| steps.tolerance);
         self.former = steps
             .filter(|_| !self.has_held && !planted::is(Bug::BelieveRestart))
             .cloned();
+    }
+
+    /// The fleet's tolerance, as the table last had it.
+    pub(super) const fn tolerance(&self) -> f64 {
+        self.tolerance.0
     }
 
     pub(super) const fn has_held(&self) -> bool {

@@ -79,6 +79,7 @@ impl Parts<'_> {
             let waits = claim.is_some_and(|claim| claim.grant().is_none()) && next.iter().all(is_asked);
             if is_still && !waits {
                 let need = Need::All(names.into_iter().cloned().collect());
+                requests.asked_from_within = !is_held(&&around);
                 requests.ask(Purpose::Way, need, Priority::Critical, robot.boot(), cx);
             }
             return Way::Resource(if let Way::Drive(path) = way {
@@ -90,8 +91,10 @@ impl Parts<'_> {
         // A body that brakes may still roll into what lies ahead.
         if is_still || matches!(way, Way::Drive(_)) {
             let is_near = |name: &String| at_stop.contains(name) && !matches!(way, Way::Drive(_) | Way::End);
+            // Another robot in there may have the only way out, and needs the lease. Presence keeps all others outside.
+            let yields = requests.asked_from_within && way == Way::End;
             let is_needed = |name: &&String| {
-                around.contains(name)
+                (around.contains(name) && !yields)
                     || is_near(name)
                     || needs[..free].iter().any(|names| names.contains(name))
             };

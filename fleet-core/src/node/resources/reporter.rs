@@ -16,6 +16,8 @@ pub(super) struct Reporter {
     pub(super) has_pose: Option<bool>,
     /// Whether the body may be driving on by itself, also after a halt. It then keeps all that it was granted.
     pub(super) drives_on: bool,
+    /// Whether traffic control has yet to compare the pose with where an earlier process has left the body.
+    pub(super) is_unplaced: bool,
     /// Whether the map had no path for the latest move.
     pub(super) lacks_path: bool,
     /// Where a drive out of a resource has failed, until the body is elsewhere.
@@ -58,7 +60,8 @@ impl Reporter {
         let waits_since = requests.get(&Purpose::Way).and_then(Claim::waits_since);
         let asks_anew = waits_since.is_some_and(|since| since > self.told_at);
         let is_due = self.next.is_some_and(|next| next <= now || asks_anew);
-        if self.has_pose.is_none() && !is_due {
+        let is_unsure = self.has_pose.is_none_or(|has_pose| has_pose && self.is_unplaced);
+        if is_unsure && !is_due {
             return;
         }
         let position = self.position(robot, requests, cx);
@@ -91,7 +94,7 @@ impl Reporter {
         let drives_on = self.drives_on && !cx.config.resources.is_empty();
         let stands = !has_pose || (must_stand && !resources.is_empty());
         Position {
-            resources: (has_pose && !drives_on).then_some(resources),
+            resources: (has_pose && !drives_on && !self.is_unplaced).then_some(resources),
             stall: match self.lacks_path && !robot.must_stand() {
                 true => Some(Stall::NoPath),
                 false => stands.then_some(Stall::Stands),

@@ -26,6 +26,8 @@ pub(super) struct Requests {
     pub(super) least_boot: u32,
     /// The resources of lost leases, and until when the body may still roll into them.
     braking: SortedMap<String, Time>,
+    /// Whether the robot has asked for its way from within a resource that it did not hold. Others may be in there too.
+    pub(super) asked_from_within: bool,
     pub(super) next: Option<Time>,
 }
 
