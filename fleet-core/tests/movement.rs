@@ -2,6 +2,7 @@
 
 mod access;
 mod bodies;
+mod chargers;
 mod floor;
 mod holdups;
 mod jams;

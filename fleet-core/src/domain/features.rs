@@ -26,6 +26,8 @@ impl Features {
     pub(crate) const HALTS: Features = Features(1 << 7);
     /// A node reads the headings of stops. A witness takes the news of falls and doubted poses, and stores sightings.
     pub(crate) const BODY_STATE: Features = Features(1 << 8);
+    /// A robot takes briefings that name the chargers which it cannot reach.
+    pub(crate) const CHARGER_ACCESS: Features = Features(1 << 9);
     /// Those of this build.
     pub(crate) const OWN: Features = Self::COMMITMENTS
         .and(Self::PRESENCE)
@@ -35,7 +37,8 @@ impl Features {
         .and(Self::BRIEFINGS)
         .and(Self::SIZES)
         .and(Self::HALTS)
-        .and(Self::BODY_STATE);
+        .and(Self::BODY_STATE)
+        .and(Self::CHARGER_ACCESS);
 
     pub(crate) const fn and(self, other: Features) -> Features {
         Features(self.0 | other.0)

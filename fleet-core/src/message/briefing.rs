@@ -23,6 +23,8 @@ pub(crate) const KIND: u8 = 77;
 pub(crate) enum BriefingMessage {
     /// With the leader's restart count, and the time of its clock.
     Briefing(u32, Time, Briefing),
+    /// The same, for a robot that cannot reach some chargers.
+    WithChargers(u32, Time, Briefing, CutOffChargers),
 }
 
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
@@ -36,7 +38,14 @@ pub(crate) struct Briefing {
     pub(crate) handed_on: SortedSet<TaskId>,
     pub(crate) inherited: SortedMap<TaskId, Inherited>,
     pub(crate) holdups: Holdups,
+    /// The encoding of a briefing is frozen, so these travel beside it.
+    #[serde(skip)]
+    pub(crate) chargers: CutOffChargers,
 }
+
+/// The chargers to which traffic control has no way for one robot.
+#[derive(Clone, Default, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+pub(crate) struct CutOffChargers(pub(crate) SortedSet<Place>);
 
 /// What a task counts as, because a more urgent one waits for it.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
@@ -57,6 +66,39 @@ pub(crate) struct Access {
     pub(crate) ways: Vec<(u32, u128)>,
 }
 
+impl BriefingMessage {
+    pub(crate) fn new((boot, sent): (u32, Time), mut briefing: Briefing, knows_chargers: bool) -> Self {
+        let chargers = core::mem::take(&mut briefing.chargers);
+        match knows_chargers && !chargers.0.is_empty() {
+            true => Self::WithChargers(boot, sent, briefing, chargers),
+            false => Self::Briefing(boot, sent, briefing),
+        }
+    }
+
+    pub(crate) fn into_briefing(self) -> ((u32, Time), Briefing) {
+        match self {
+            Self::Briefing(boot, sent, briefing) => ((boot, sent), briefing),
+            Self::WithChargers(boot, sent, briefing, chargers) => {
+                ((boot, sent), Briefing { chargers, ..briefing })
+            }
+        }
+    }
+}
+
+impl CutOffChargers {
+    pub(crate) fn contains(&self, charger: Place) -> bool {
+        self.0.contains(&charger)
+    }
+
+    /// Those of `docks` that a plan counts on. A robot that reaches none keeps the charge for when a way opens.
+    pub(crate) fn usable(&self, mut docks: Vec<Place>) -> Vec<Place> {
+        if !docks.iter().all(|dock| self.contains(*dock)) {
+            docks.retain(|dock| !self.contains(*dock));
+        }
+        docks
+    }
+}
+
 impl Briefing {
     /// The most places, and the most tasks.
     pub(crate) const MOST: usize = 256;
@@ -65,6 +107,7 @@ impl Briefing {
         let Access { places, ways, .. } = &self.access;
         places.len().max(self.inherited.len()).max(self.handed_on.len()) <= Self::MOST
             && self.holdups.len() <= Holdups::MOST
+            && self.chargers.0.len() <= Self::MOST
             && ways.len() <= Access::PARTS
             && ways.is_sorted_by(|one, next| one.0 < next.0)
     }
@@ -128,6 +171,7 @@ mod tests {
                 ways: alloc::vec![(1, 0b01), (3, 0b11)],
             },
             handed_on: SortedSet::new(),
+            chargers: CutOffChargers::default(),
             inherited: [(TaskId::from_u128(9), inherited)].into_iter().collect(),
             holdups: Holdups {
                 queues: [(Place::at(2.0, 0.0), 30)].into_iter().collect(),
@@ -145,6 +189,20 @@ mod tests {
         let expected = [&[1, 77, 0, 4, 5, 0, 1, 3][..], &access, &inherited, &holdups].concat();
         let message = BriefingMessage::Briefing(4, Time::from_micros(5), briefing());
         assert_eq!(wire::encode_extension(KIND, &message), expected);
+    }
+
+    #[test]
+    fn chargers_follow_the_first_format_for_robots_that_know_them() {
+        let encode = |briefing, knows| {
+            wire::encode_extension(KIND, &BriefingMessage::new((4, Time::ZERO), briefing, knows))
+        };
+        let (mut cut_off, first) = (briefing(), encode(briefing(), true));
+        cut_off.chargers.0.insert(Place::at(0.0, 0.0));
+        assert_eq!(encode(cut_off.clone(), false), first);
+        assert_eq!(
+            encode(cut_off, true),
+            [&[1, 77, 1], &first[3..], &[1], &[0; 17]].concat()
+        );
     }
 
     #[test]

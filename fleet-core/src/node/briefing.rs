@@ -16,12 +16,16 @@ impl Parts<'_> {
         for (robot, briefing) in coordinator.take_briefings() {
             let boot = coordinator.member(robot).map_or(0, |member| member.boot());
             // Where nodes do not introduce themselves, all are of one build.
-            let knows = match self.register.features(robot.node(), boot) {
-                Some(stated) => stated.has(Features::BRIEFINGS),
+            let knows = |feature| match self.register.features(robot.node(), boot) {
+                Some(stated) => stated.has(feature),
                 None => !self.is_introduced || robot.node() == self.id,
             };
-            if knows {
-                let message = BriefingMessage::Briefing(self.boot, cx.now.time, briefing);
+            if knows(Features::BRIEFINGS) {
+                let message = BriefingMessage::new(
+                    (self.boot, cx.now.time),
+                    briefing,
+                    knows(Features::CHARGER_ACCESS),
+                );
                 cx.out
                     .send_extension(Destination::Node(robot.node()), Class::Control, KIND, &message);
             }
@@ -31,14 +35,15 @@ impl Parts<'_> {
     pub(super) fn handle_briefing(
         &mut self,
         from: NodeId,
-        BriefingMessage::Briefing(boot, sent, briefing): BriefingMessage,
+        message: BriefingMessage,
         cx: &mut Context<'_>,
     ) -> Result<(), FrameError> {
+        let (stamp, briefing) = message.into_briefing();
         if !briefing.is_valid() {
             return Err(FrameError::Damaged);
         }
         if let Some(robot) = self.robot.as_mut().filter(|_| cx.config.is_witness(from)) {
-            robot.take_briefing(from, (boot, sent), briefing, cx);
+            robot.take_briefing(from, stamp, briefing, cx);
         }
         Ok(())
     }

@@ -130,6 +130,9 @@ impl Node {
             .way(posture, now, self.config.stopping)?;
         Some(match self.takes_part() {
             true => self.with(now, travel, |parts, cx| {
+                if let Some(robot) = parts.robot.as_mut() {
+                    robot.note_lack_of_floor(way == Way::End, cx);
+                }
                 parts.through_resources(way, posture.is_still, cx)
             }),
             false => way,

@@ -35,7 +35,7 @@ pub(super) struct Resources {
     reporter: Reporter,
     /// Whether the robot was sent to the charger that it holds.
     sent_to_charger: bool,
-    /// Before this time the robot asks for no charger, because the map had no path to the last one.
+    /// Before this time the robot asks for no charger, because it had no way to the last one, or to any.
     next_charger: Time,
     /// How often the resources have changed, and those whose requests the robot has yet to end.
     pub(super) changes: u64,

@@ -169,6 +169,9 @@ impl Resources {
             robot.leave_charger(cx);
             self.requests.release(&Purpose::Way, cx);
         }
+        if robot.must_choose_charger_again() {
+            self.requests.release(&Purpose::Charging, cx);
+        }
         let claim = self.requests.get(&Purpose::Charging);
         let slot = claim.and_then(Claim::grant).and_then(|grant| grant.slots.first());
         let charger = slot.and_then(|slot| resource::find(&cx.config.resources, &slot.resource));
@@ -188,6 +191,9 @@ impl Resources {
                     let priority = robot.charging_priority(cx.config);
                     self.requests
                         .ask(Purpose::Charging, Need::Any(chargers), priority, robot.boot(), cx);
+                } else if robot.needs_charger() {
+                    // Each choice searches the map.
+                    self.next_charger = cx.now.time + cx.config.heartbeat;
                 }
             }
             (true, _) => {}

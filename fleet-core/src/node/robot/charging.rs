@@ -9,6 +9,7 @@ use ordered_float::OrderedFloat;
 use crate::config::Config;
 use crate::context::Context;
 use crate::limits;
+use crate::message::briefing::CutOffChargers;
 use crate::orders::ChargeError;
 use crate::output::Event;
 use crate::place::Place;
@@ -26,6 +27,8 @@ const MARGIN: f64 = 0.02;
 /// The pause after a failed charge. It doubles this often with further failures.
 const FIRST_PAUSE: Duration = Duration::from_secs(2);
 const DOUBLINGS: u32 = 6;
+/// A robot that gets no floor towards its charger for this long tries another. Most queues move up much sooner.
+const PATIENCE: Duration = Duration::from_secs(120);
 /// How often a robot compares its battery with its plan.
 const LOOK: Duration = Duration::from_millis(500);
 /// A pose that changes by fewer metres from one look to the next is that of a standing robot.
@@ -50,6 +53,11 @@ pub(super) struct Charging {
     looked: (Option<Place>, Time),
     /// The charger that the robot was last sent to, if that is no resource.
     plain: Option<Place>,
+    /// What the leader has last said, and whether the request for a charger is from before that.
+    cut_off: CutOffChargers,
+    is_request_stale: bool,
+    /// Since when the robot waits for floor on its way to a charger.
+    waits_since: Option<Time>,
     prospects: Prospects,
 }
 
@@ -241,14 +249,50 @@ impl Charging {
         }
     }
 
+    /// The robot chooses again if it has lost the way to its charger, or still waits for one of the former choice.
+    pub(super) fn see_cut_off(&mut self, cut_off: &CutOffChargers, robot: &Robot, cx: &mut Context<'_>) {
+        if self.cut_off == *cut_off {
+            return;
+        }
+        self.cut_off = cut_off.clone();
+        if self.is_on && self.charger().is_none_or(|at| cut_off.contains(at)) && !self.has_arrived(robot, cx)
+        {
+            self.is_request_stale |= self.is_shared;
+            self.interrupt();
+        }
+    }
+
+    pub(super) fn take_stale_request(&mut self) -> bool {
+        core::mem::take(&mut self.is_request_stale)
+    }
+
+    /// Limits the wait for floor. The leader's survey misses some causes, such as a gap that only smaller robots can pass.
+    pub(super) fn limit_wait(&mut self, lacks_floor: bool, robot: &Robot, cx: &mut Context<'_>) {
+        let (now, goal) = (cx.now.time, self.charger().filter(|_| self.is_on && lacks_floor));
+        self.waits_since = goal.and(self.waits_since.or(Some(now)));
+        if self
+            .waits_since
+            .take_if(|since| now.since(*since) >= PATIENCE)
+            .is_some()
+        {
+            let is_other =
+                |choice: &Choice| Some(choice.place) != goal && !self.cut_off.contains(choice.place);
+            if self.candidates(robot, cx).iter().any(is_other) {
+                self.fail(now);
+            }
+        }
+    }
+
     /// The chargers among the resources that the robot can use, the nearest first. If there is none, the robot stops
     /// waiting for one.
     pub(super) fn choose_shared(&mut self, robot: &Robot, cx: &mut Context<'_>) -> Option<Vec<String>> {
-        let choices = self.choices(robot, cx).into_iter();
-        let names: Vec<String> = choices.filter_map(|choice| choice.name).collect();
-        self.is_shared = !names.is_empty();
+        let mut choices = self.choices(robot, cx);
+        self.is_shared = choices.iter().any(|choice| choice.name.is_some());
         self.is_on &= self.is_shared;
-        self.is_shared.then_some(names)
+        // A robot that is cut off from all waits for a way without a request. It must not keep a charger from the others.
+        choices.retain(|choice| !self.cut_off.contains(choice.place));
+        let names: Vec<String> = choices.into_iter().filter_map(|choice| choice.name).collect();
+        (!names.is_empty()).then_some(names)
     }
 
     /// The charger that the robot was sent to.
@@ -262,6 +306,13 @@ impl Charging {
 
     /// The chargers that the robot would go to now, the nearest first.
     fn choices(&self, robot: &Robot, cx: &mut Context<'_>) -> Vec<Choice> {
+        let mut choices = self.candidates(robot, cx);
+        prefer(&mut choices, |choice| !self.failed.contains(&choice.place));
+        choices
+    }
+
+    /// The same, with those at which it has failed.
+    fn candidates(&self, robot: &Robot, cx: &mut Context<'_>) -> Vec<Choice> {
         let (here, resources) = (robot.pose().place, &cx.config.resources);
         let is_open = |charger: &&Resource| {
             charger.admits(robot)
@@ -278,6 +329,7 @@ impl Charging {
         };
         let mut choices: Vec<Choice> = all.into_iter().filter_map(choice).collect();
         choices.order();
+        prefer(&mut choices, |choice| !self.cut_off.contains(choice.place));
         let docks = self.want.as_ref().map_or(&[][..], |want| &want.docks);
         prefer(&mut choices, |choice| docks.contains(&choice.place));
         if let Some((battery, nearest)) = robot.battery().zip(choices.first().map(|choice| choice.metres)) {
@@ -286,7 +338,6 @@ impl Charging {
             let is_in_reach = |metres: f64| battery.energy(metres, metres / robot.speed()) <= joules;
             choices.retain(|choice| choice.metres == nearest || is_in_reach(choice.metres.0));
         }
-        prefer(&mut choices, |choice| !self.failed.contains(&choice.place));
         choices
     }
 
@@ -321,7 +372,7 @@ impl Charging {
         let held = prospects.held.filter(|_| self.needs_resource());
         let docks: Vec<_> = resource::chargers(&cx.config.resources)
             .enumerate()
-            .filter(|(_, charger)| charger.admits(robot))
+            .filter(|(_, charger)| charger.admits(robot) && !self.cut_off.contains(charger.stops[0]))
             .map(|(k, charger)| {
                 (
                     charger.stops[0],

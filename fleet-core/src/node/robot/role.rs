@@ -580,6 +580,16 @@ impl RobotRole {
         self.work.choose_chargers(cx)
     }
 
+    /// Whether the chargers that the robot can reach have changed since it asked for one.
+    pub(crate) fn must_choose_charger_again(&mut self) -> bool {
+        self.work.take_stale_charger_request()
+    }
+
+    /// Under traffic control: whether the robot stands at the end of its floor, short of any goal.
+    pub(crate) fn note_lack_of_floor(&mut self, lacks_floor: bool, cx: &mut Context<'_>) {
+        self.work.limit_wait_for_charger(lacks_floor, cx);
+    }
+
     pub(crate) fn charging_priority(&self, config: &Config) -> Priority {
         charging::priority_at(self.work.charge(), config)
     }

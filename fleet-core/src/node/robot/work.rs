@@ -200,7 +200,11 @@ impl Work {
             .unwrap_or_else(|| (self.robot.pose().place, self.motion.departure(cx.now)));
         self.plan.restart(place, at, self.commitments.aboard(), cx);
         self.plan.set_holdups(&self.briefed.get().holdups);
-        let docks = cx.config.docks_of(&self.robot);
+        let docks = self
+            .briefed
+            .get()
+            .chargers
+            .usable(cx.config.docks_of(&self.robot));
         self.plan
             .set_chargers(&docks, self.charging.expected(&self.robot, cx));
     }
@@ -468,6 +472,8 @@ impl Work {
         for task in self.tasks.expiring(cx.now.time, cx.config) {
             self.lose_lease(task, service, cx);
         }
+        self.charging
+            .see_cut_off(&self.briefed.get().chargers, &self.robot, cx);
         if !service.may_set_out() || self.goes_on_charging(service, cx) {
             return;
         }
@@ -653,6 +659,14 @@ impl Work {
 
     pub(super) fn plan_for_charger(&mut self, turn: Option<Time>, held: Option<Place>) {
         self.charging.keep_request(turn, held);
+    }
+
+    pub(super) fn limit_wait_for_charger(&mut self, lacks_floor: bool, cx: &mut Context<'_>) {
+        self.charging.limit_wait(lacks_floor, &self.robot, cx);
+    }
+
+    pub(super) fn take_stale_charger_request(&mut self) -> bool {
+        self.charging.take_stale_request()
     }
 
     pub(super) fn choose_chargers(&mut self, cx: &mut Context<'_>) -> Option<Vec<String>> {

@@ -91,6 +91,7 @@ impl Briefings {
             let own = member.holds.iter().filter_map(inherited);
             briefing.inherited = own.chain(open.iter().copied()).take(most).collect();
             briefing.holdups = holdups;
+            briefing.chargers = facts.chargers.cut_off_from(member.robot(), most);
             let left = match briefing == Briefing::default() {
                 true => before.get(&robot).map(|left| left - 1),
                 false => Some(REPEATS),
@@ -102,8 +103,8 @@ impl Briefings {
         if is_early {
             return;
         }
-        let goes_on =
-            !(self.told.is_empty() && facts.floor.is_plain() && facts.trouble.is_none() && ready.is_empty());
+        let is_open = facts.floor.is_plain() && facts.chargers.is_open_to_all();
+        let goes_on = !(self.told.is_empty() && is_open && facts.trouble.is_none() && ready.is_empty());
         self.due = goes_on.then(|| now + cx.config.heartbeat);
         self.backoff_until = now + cx.config.retry / 2;
     }

@@ -4,6 +4,7 @@
 
 use alloc::vec::Vec;
 
+use super::chargers::ChargerAccess;
 use super::floor::Floor;
 use super::inheritance::Inheritance;
 use super::reach::{self, Reach};
@@ -37,6 +38,7 @@ pub(super) struct Facts {
     pub(super) services: Services,
     pub(super) commitments: Commitments,
     pub(super) floor: Floor,
+    pub(super) chargers: ChargerAccess,
     pub(super) trouble: Trouble,
     pub(super) inheritance: Inheritance,
     pub(super) strategy: Strategy,
@@ -59,6 +61,7 @@ impl Facts {
             services: Services::default(),
             commitments: Commitments::default(),
             floor: Floor::default(),
+            chargers: ChargerAccess::default(),
             trouble: Trouble::default(),
             inheritance: Inheritance::default(),
             strategy,

@@ -37,6 +37,7 @@
 mod audience;
 mod briefings;
 mod changes;
+mod chargers;
 mod claims;
 mod commitments;
 mod condition;

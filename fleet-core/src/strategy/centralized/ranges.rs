@@ -99,7 +99,10 @@ impl Facts {
             if way(cx.travel, here, job.first()).is_none() {
                 continue;
             }
-            let (docks, trip) = (cx.config.docks_of(robot), Trip::of(&job, robot.speed()));
+            let (docks, trip) = (
+                self.chargers.docks_for(robot, cx.config),
+                Trip::of(&job, robot.speed()),
+            );
             let reach = Reach::of(robot, &docks)?;
             if reach.lasts(here, &trip, cx.travel) || reach.refill(here, &trip, cx.travel).is_some() {
                 return None;

@@ -17,6 +17,9 @@ impl Coordinator {
     /// Takes a survey. `None` if this node does not lead the traffic any more.
     pub(crate) fn see_floor(&mut self, mut survey: Option<Survey>, cx: &mut Context<'_>) {
         self.see_trouble(survey.as_mut(), cx);
+        if self.facts.chargers.take_survey(survey.as_ref(), cx.config) {
+            self.briefings.send_soon(cx);
+        }
         let (was_plain, was_known) = (self.facts.floor.is_plain(), self.facts.floor.division().is_some());
         if (survey.is_none() && !was_known) || !self.facts.take_survey(survey, cx.now.time) {
             return;

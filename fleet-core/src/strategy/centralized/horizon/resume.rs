@@ -110,7 +110,10 @@ impl Horizon {
             .values()
             .for_each(|robot| *holds.entry(*robot).or_default() += 1);
         let in_plan = |member: &&Member| {
-            let (id, docks) = (member.robot().id(), cx.config.docks_of(member.robot()));
+            let (id, docks) = (
+                member.robot().id(),
+                facts.chargers.docks_for(member.robot(), cx.config),
+            );
             let free = facts.start_of(member, |task| work.held.contains_key(task), cx);
             let room = match self.limits.is_paused(id) {
                 true => 0,
