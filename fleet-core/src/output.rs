@@ -375,6 +375,13 @@ pub enum StopReason {
     Revoked,
 }
 
+impl StopReason {
+    /// Whether the robot only has something else to do, and neither people nor a lease want it to stand.
+    pub(crate) const fn is_change_of_plan(&self) -> bool {
+        matches!(self, StopReason::Later | StopReason::Lost(Forfeit::Displaced))
+    }
+}
+
 /// Why a task that had an owner, or was awarded to a robot, is open again.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 #[non_exhaustive]

@@ -3,6 +3,7 @@
 mod blocked;
 mod falls;
 mod misses;
+mod new_plans;
 mod new_resources;
 mod poses;
 mod rig;

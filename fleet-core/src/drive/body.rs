@@ -273,7 +273,7 @@ pub enum Notice {
     Begun,
     /// The work at the last stop of the task is finished.
     Done,
-    /// The robot has left the task, and the body was halted.
+    /// The robot has left the task, and the body was halted. Under traffic control, it may drive on if only its plan has changed.
     ///
     /// The body keeps its load. If it puts the load down, call [`clear_load`](crate::Node::clear_load).
     #[non_exhaustive]

@@ -1,9 +1,17 @@
 //! The floor and the resources that the node has last allowed on the robot's way.
 
+use core::time::Duration;
+
+use super::body::Progress;
 use super::query::{Reply, Standstill};
-use super::stage::Stage;
+use super::stage::{Goal, Stage};
 use crate::movement::Way;
-use crate::place::Point;
+use crate::place::{Place, Point};
+use crate::task::Priority;
+use crate::time::Time;
+
+/// A new plan reaches a robot task by task. A goal that has lasted this long is taken for its last one.
+const SETTLING: Duration = Duration::from_millis(500);
 
 #[derive(Debug, Default)]
 pub(super) struct Course {
@@ -22,6 +30,8 @@ pub(super) struct Course {
     resource_changes: u64,
     /// Whether the robot has yet to give back a stretch of floor that was for its former goal.
     has_spare_floor: bool,
+    /// If the goal has changed during such a stretch: the place that it was for, and when the robot decides about it.
+    questioned: Option<(Option<Place>, Time)>,
 }
 
 impl Course {
@@ -64,6 +74,34 @@ impl Course {
 
     pub(super) const fn leave_stretch(&mut self) {
         self.has_spare_floor = true;
+    }
+
+    /// The goal changes while the body drives a stretch, which may lead far in the wrong direction.
+    pub(super) fn question_stretch(&mut self, now: Time, [old, new]: [&Goal; 2]) {
+        let is_critical = new
+            .job()
+            .is_some_and(|job| job.task.priority() == Priority::Critical);
+        let place = self.questioned.map_or(old.place(), |(place, _)| place);
+        self.questioned = Some((place, if is_critical { now } else { now + SETTLING }));
+    }
+
+    pub(super) fn stretch_deadline(&self) -> Time {
+        self.questioned.map_or(Time::NEVER, |(_, due)| due)
+    }
+
+    /// Returns whether the body must be halted now, because its stretch was for another place than `goal`.
+    pub(super) fn gives_up_stretch(&mut self, now: Time, goal: &Goal, progress: &Progress) -> bool {
+        let decided = self
+            .questioned
+            .take_if(|(_, due)| now >= *due || *progress != Progress::Busy);
+        let gives_up = decided.is_some_and(|(place, _)| place != goal.place());
+        self.has_spare_floor |= gives_up;
+        gives_up
+    }
+
+    /// A body that is halted anyway has no reason to keep a stretch that is in question.
+    pub(super) const fn note_stop(&mut self) {
+        self.has_spare_floor |= self.questioned.take().is_some();
     }
 
     /// Takes the reply to a query that told whether the body `is_still`. Returns whether the resources have changed.

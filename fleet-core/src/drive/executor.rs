@@ -1,8 +1,9 @@
 //! The one robot loop: from what the node wants to what the body does, and back.
 
+mod events;
+
 use alloc::format;
 use alloc::string::String;
-use alloc::sync::Arc;
 use core::time::Duration;
 
 use super::arrival::{Arrival, LEAVES_ROOM, adjustment};
@@ -18,15 +19,13 @@ use super::retries::Retries;
 use super::stage::{ASK_AGAIN, Goal, Job, LOOK, Stage};
 use super::trip::{Next, Trip};
 use super::work::{self, Start, Work};
-use crate::epoch::Epoch;
 use crate::ids::TaskId;
 use crate::movement::{BodyNews, Intent, Posture, Way};
 use crate::node::turn::Turn;
 use crate::node::{Report, ReportError};
-use crate::output::{Event, StopReason};
+use crate::output::StopReason;
 use crate::place::{Place, Pose};
-use crate::resource::{Change, Move, Purpose};
-use crate::task::Task;
+use crate::resource::Move;
 use crate::time::Time;
 
 /// Keeps a body whose `time_left` is always zero from using a whole core.
@@ -78,36 +77,6 @@ impl<B: Body> Executor<B> {
         }
     }
 
-    /// Obeys an event of the node. An order to stop reaches the body at once, all others with the next step.
-    pub fn handle_event(&mut self, now: Time, event: &Event) {
-        match event {
-            Event::Start {
-                task,
-                epoch,
-                stops_done,
-            } => self.start(now, task, *epoch, *stops_done as usize),
-            Event::Stop { task, why } if self.task() == Some(*task) => self.stop(Some(why.clone())),
-            Event::Charge { at } => self.head_for(Goal::Charger(*at)),
-            Event::Retreat { at } => self.head_for(Goal::Refuge(*at)),
-            Event::Halted
-            | Event::Resource {
-                purpose: Purpose::Way | Purpose::Charging,
-                change: Change::Lost,
-            } => match self.goal {
-                // A `Stop` follows, with the reason.
-                Goal::Task(_) => self.halt(),
-                _ => self.head_for(Goal::Idle),
-            },
-            Event::Way => {
-                self.course.set_stale(true);
-                self.doubts.ask_at(now);
-            }
-            Event::Parameters(parameters) => self.machine.configure(parameters),
-            _ => {}
-        }
-        self.stage = self.stage.after(event, now);
-    }
-
     /// Checks that the body may go on, looks at it, and gives it the next command if that is due.
     pub fn step(&mut self, now: Time, node: &mut impl NodeAccess) {
         self.stepped = now;
@@ -130,6 +99,9 @@ impl<B: Body> Executor<B> {
         }
         if self.is_held_back() {
             return;
+        }
+        if self.course.gives_up_stretch(now, &self.goal, &progress) {
+            return self.halt();
         }
         match (self.stage, progress) {
             (Stage::Rest, _) => {}
@@ -257,9 +229,8 @@ impl<B: Body> Executor<B> {
             _ if self.course.is_stale() => self.stepped,
             // A robot that may move again must say that it can make way.
             Stage::Rest if self.course.way().is_some() => later,
-            Stage::Drive { .. } | Stage::Follow { .. } | Stage::Turn | Stage::Work | Stage::Rest => {
-                Time::NEVER
-            }
+            Stage::Follow { .. } => self.course.stretch_deadline(),
+            Stage::Drive { .. } | Stage::Turn | Stage::Work | Stage::Rest => Time::NEVER,
             _ if self.is_held_back() || (is_busy && self.course.grant().is_some()) => later,
             Stage::Ask => self.stepped,
             Stage::AtStop(..) if is_busy => later,
@@ -296,6 +267,7 @@ impl<B: Body> Executor<B> {
                 _ => {}
             }
         }
+        self.course.note_stop();
         self.machine.halt();
         self.stage = Stage::Ask;
     }
@@ -340,18 +312,6 @@ impl<B: Body> Executor<B> {
         (self.goal, self.arrival) = (goal, Arrival::default());
     }
 
-    fn start(&mut self, now: Time, task: &Arc<Task>, epoch: Epoch, stops_done: usize) {
-        self.head_for(Goal::Task(Job {
-            task: task.clone(),
-            epoch,
-            stop: stops_done.min(task.stops().len() - 1),
-            permitted: now,
-        }));
-        let task = task.id();
-        self.reports.forget(task);
-        self.body_mut().notice(&Notice::Started { task, epoch });
-    }
-
     /// Tells the node the state of the body, makes `call` if the node allows, and halts the body if the node has a doubt.
     fn exchange<R: Send + 'static>(
         &mut self,
@@ -377,7 +337,7 @@ impl<B: Body> Executor<B> {
         }
         self.set_doubt(reply.doubt);
         self.follow_course(has_new_resources, reply.is_drive_barred);
-        if let (Goal::Task(job), None) = (&mut self.goal, reply.doubt) {
+        if let (Goal::Task(job), None, true) = (&mut self.goal, reply.doubt, reply.is_in_hand) {
             job.permitted = now;
         }
         if reply.doubt.is_none()
@@ -412,6 +372,7 @@ impl<B: Body> Executor<B> {
             is_pushed: self.machine.is_pushed(now),
             has_charger: matches!(self.goal, Goal::Charger(_)),
             is_charging: self.is_charging(),
+            follows_grant: matches!(self.stage, Stage::Follow { .. }),
             drive: self.stage.drives_to(),
             resource_changes: self.course.resource_changes(),
             news: BodyNews {

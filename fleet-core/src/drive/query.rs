@@ -143,6 +143,8 @@ pub(super) struct Query {
     /// Whether the body charges or is on its way to that, and whether it charges.
     pub(super) has_charger: bool,
     pub(super) is_charging: bool,
+    /// Whether the body drives along granted floor.
+    pub(super) follows_grant: bool,
     /// Where the body drives to, and how often the resources had changed at the last reply.
     pub(super) drive: Option<Place>,
     pub(super) resource_changes: u64,
@@ -200,10 +202,15 @@ impl Query {
     ) -> (Reply, Option<R>) {
         let left_at = self.compare_with_former_floor(turn);
         let has_pose = self.update_node(turn);
+        // A node on another thread is ahead of its events. That must not halt a body which the event would let drive on.
+        let replanned = self
+            .task
+            .take_if(|(task, ..)| self.follows_grant && turn.node.has_replanned(*task));
         let may_call =
             has_pose && self.news.trouble.is_none_or(|_| self.task.is_none()) && self.is_permitted(turn);
         let result = may_call.then(|| call(turn));
         let mut reply = self.reply(turn, has_pose);
+        reply.is_in_hand &= replanned.is_none();
         let posture = Posture {
             intent: reply.doubt.map_or(self.posture.intent, |_| Intent::Stand),
             footprint: self

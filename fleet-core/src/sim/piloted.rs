@@ -95,7 +95,8 @@ impl Piloted {
 
     /// Returns whether the event has stopped the body, or given it a new goal.
     pub(super) fn obey(&mut self, now: Time, event: &Event) -> bool {
-        let (halts, doing) = (self.halts(), self.doing());
+        let orders = |it: &Self| (it.halts(), it.executor.task(), it.executor.goal());
+        let (before, doing) = (orders(self), self.doing());
         self.settle(now);
         if let Some(external) = &mut self.external {
             external.handle_event(now, event);
@@ -104,7 +105,7 @@ impl Piloted {
         }
         self.was_halted |= *event == Event::Halted;
         self.executor.handle_event(now, event);
-        let is_order = self.halts() != halts;
+        let is_order = orders(self) != before;
         if is_order {
             self.describe();
         }

@@ -75,6 +75,9 @@ pub(super) struct Cart {
     /// What it says if it is stuck, in place of a failure.
     pub(super) says: Option<Progress>,
     pub(super) drives: usize,
+    /// How many of its drives were halted, and whether it lets a drive grow.
+    pub(super) halts: usize,
+    pub(super) extends: bool,
     pub(super) load: Option<f64>,
     pub(super) is_unsafe: bool,
     pub(super) brakes_for: Duration,
@@ -144,6 +147,13 @@ impl Body for Cart {
         self.target.set(to.point().map(Point::x));
     }
 
+    fn extend(&mut self, to: Point) -> bool {
+        if self.extends {
+            self.target.set(Some(to.x()));
+        }
+        self.extends
+    }
+
     fn work(&mut self, task: &Task, stop: usize) {
         self.worked_at.push(self.x);
         self.work = task.stops()[stop].service;
@@ -151,6 +161,7 @@ impl Body for Cart {
 
     fn halt(&mut self) {
         if self.target.take().is_some() {
+            self.halts += 1;
             self.braking = self.brakes_for;
         }
         self.charges_to = None;

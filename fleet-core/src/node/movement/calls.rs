@@ -171,6 +171,13 @@ impl Node {
         &self.extensions.movement.follower
     }
 
+    /// Whether this robot has lately left `task` only because its plan has changed.
+    pub(crate) fn has_replanned(&self, task: TaskId) -> bool {
+        self.robot
+            .as_ref()
+            .is_some_and(|robot| robot.has_left_for_plan(task))
+    }
+
     /// The speed of this robot without any limit.
     pub(crate) fn top_speed(&self) -> f64 {
         self.robot.as_ref().map_or(0.0, |robot| robot.top_speed())

@@ -1,5 +1,7 @@
 //! What the body was told to do: the task in hand, or a refuge.
 
+use alloc::collections::VecDeque;
+
 use ordered_float::OrderedFloat;
 
 use super::report::ReportError;
@@ -10,6 +12,9 @@ use crate::output::{Event, StopReason};
 use crate::place::Place;
 use crate::time::{Time, UtcTime};
 
+/// A robot loop that lags by more changes of the plan than this halts its body.
+const REPLANNED: usize = 8;
+
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Motion {
     current: Option<Current>,
@@ -17,6 +22,8 @@ pub(super) struct Motion {
     turn: Option<Time>,
     /// Where it waits, or goes to wait, since it lost a task because it was alone.
     refuge: Option<Place>,
+    /// The latest tasks that the body has left for a change of the plan, since it was last stopped for another reason.
+    replanned: VecDeque<TaskId>,
 }
 
 /// The task in hand.
@@ -43,6 +50,7 @@ impl Motion {
     /// Sends the body to the next stop of a task.
     pub(super) fn start(&mut self, held: &Held, cx: &mut Context<'_>) {
         self.refuge = None;
+        self.replanned.retain(|task| *task != held.id());
         self.current = Some(Current {
             task: held.id(),
             working: false,
@@ -58,8 +66,15 @@ impl Motion {
     /// Stops the body, if `task` is the task in hand.
     pub(super) fn stop(&mut self, task: TaskId, why: StopReason, cx: &mut Context<'_>) {
         if self.put_down(task) {
+            self.replanned.push_front(task);
+            self.replanned
+                .truncate(if why.is_change_of_plan() { REPLANNED } else { 0 });
             cx.out.event(Event::Stop { task, why });
         }
+    }
+
+    pub(super) fn is_replanned(&self, task: TaskId) -> bool {
+        self.replanned.contains(&task)
     }
 
     /// The body is through with `task`. Returns whether that was the task in hand.

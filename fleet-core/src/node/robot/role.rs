@@ -150,6 +150,10 @@ impl RobotRole {
         self.work.tasks().owned(task, now).filter(|_| !self.must_stand())
     }
 
+    pub(crate) fn has_left_for_plan(&self, task: TaskId) -> bool {
+        self.work.motion().is_replanned(task)
+    }
+
     /// When the lease on `task` ends, if the task needs one.
     pub(crate) fn lease_end(&self, task: TaskId) -> Option<Time> {
         let mut ends = self.work.tasks().lease_ends();

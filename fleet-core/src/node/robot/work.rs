@@ -120,6 +120,10 @@ impl Work {
         &self.charging
     }
 
+    pub(super) const fn motion(&self) -> &Motion {
+        &self.motion
+    }
+
     pub(super) fn in_hand(&self) -> Option<&Held> {
         self.tasks.get(self.motion.task()?)
     }
