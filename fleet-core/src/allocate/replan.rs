@@ -156,6 +156,8 @@ struct KnownTask {
     bound: bool,
     /// Whether its robot knows that it has it: then it costs something to give it to another one.
     settled: bool,
+    /// What that costs beyond `stay`, because its robot is on the way to it.
+    turning: OrderedFloat<f64>,
     /// Robots that failed at it: others are to have it.
     barred: SortedSet<RobotId>,
 }
@@ -309,6 +311,7 @@ impl Replanner {
             after,
             bound,
             settled: true,
+            turning: OrderedFloat(0.0),
             barred: SortedSet::new(),
         };
         self.tasks.insert(number, known);

@@ -99,6 +99,11 @@ impl Division {
         &self.kinds.rules
     }
 
+    /// The metres that a moving robot loses by turning back. It brakes within the floor ahead of it, and returns over that.
+    pub(crate) fn turning_way(&self) -> f64 {
+        2.0 * self.rules().ahead
+    }
+
     pub(super) fn is_for(&self, kinds: &Arc<Kinds>) -> bool {
         Arc::ptr_eq(&self.kinds, kinds)
     }

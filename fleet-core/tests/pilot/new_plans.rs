@@ -98,3 +98,31 @@ fn a_body_drives_on_although_its_node_is_ahead_of_its_events() {
     assert_eq!(cart.stopped(), [Some(StopReason::Later)]);
     assert_eq!((cart.halts, &cart.worked_at[..]), (0, &[15.0][..]));
 }
+
+#[test]
+fn a_robot_plans_from_the_end_of_its_granted_way() {
+    let mut site = corridor([Cart::at(0.0)], 1);
+    site.cart_mut(0).extends = true;
+    site.submit(task(1, &[10.0]));
+    site.until("it has all its way", |site| {
+        site.cart(0).target.get() == Some(10.0)
+    });
+    // This stop is nearer, but the body will pass it.
+    site.submit(task(2, &[9.0]));
+    site.until("both are done", |site| site.is_done(1) && site.is_done(2));
+    assert_eq!(site.cart(0).worked_at, [10.0, 9.0]);
+}
+
+#[test]
+fn a_task_leaves_a_moving_robot_only_if_that_pays_for_the_turn() {
+    for (x, moves) in [(12.0, false), (18.0, true)] {
+        let mut site = corridor([Cart::at(0.0), Cart::at(20.0)], 2);
+        site.cart_mut(0).speed = 0.05;
+        site.robots[1].pilot.driver_mut().node_mut().take_tasks(false);
+        site.submit(task(1, &[x]));
+        site.wait(5);
+        site.robots[1].pilot.driver_mut().node_mut().take_tasks(true);
+        site.wait(5);
+        assert_eq!(site.robots[1].pilot.task().is_some(), moves, "{x}");
+    }
+}

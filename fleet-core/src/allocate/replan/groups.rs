@@ -134,7 +134,7 @@ impl Replanner {
             objective: &self.settings.objective,
             stay: &|key| {
                 if self.tasks[&key].settled {
-                    self.settings.stay
+                    self.settings.stay + self.tasks[&key].turning.0
                 } else {
                     0.0
                 }

@@ -58,9 +58,12 @@ pub(crate) struct TaskInPlan {
     pub(crate) barred: SortedSet<RobotId>,
 }
 
-/// What a task must save to change robots: about a metre and a second. That second delays a few other tasks too.
-fn cost_of_move(objective: &Objective) -> f64 {
-    objective.travel + 3.0 * objective.flowtime + objective.makespan + objective.tardiness
+/// The cost of the metres and seconds that are lost when a task changes robots. Each second delays a few other tasks too.
+fn cost_of_move(objective: &Objective, metres: f64, seconds: f64) -> f64 {
+    metres * objective.travel
+        + 3.0 * seconds * objective.flowtime
+        + seconds * objective.makespan
+        + seconds * objective.tardiness
 }
 
 impl Snapshot {
@@ -68,7 +71,7 @@ impl Snapshot {
     pub(crate) fn into_plan<T: Travel + ?Sized>(self, travel: &mut T) -> Replanner {
         let mut plan = Replanner::new(Replanning {
             group: self.group,
-            stay: cost_of_move(&self.objective),
+            stay: cost_of_move(&self.objective, 1.0, 1.0),
             ..Replanning::new(self.objective)
         });
         for one in self.robots {
@@ -114,6 +117,14 @@ impl Replanner {
             (known.settled, known.barred) = (one.holder.is_some(), one.barred.clone());
         }
         true
+    }
+
+    /// The search takes `task` from its robot only if that also pays for these `metres` at this `speed`.
+    pub(crate) fn set_under_way(&mut self, task: TaskId, metres: f64, speed: f64) {
+        let cost = cost_of_move(&self.settings.objective, metres, metres / speed);
+        if let Some(known) = self.known(task) {
+            known.turning = cost.into();
+        }
     }
 
     pub(crate) const fn set_group(&mut self, visits: usize) {

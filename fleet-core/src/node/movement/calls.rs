@@ -123,11 +123,17 @@ impl Node {
 
     /// Tells the node the state of the body. Returns what the body may do, or `None` without traffic control.
     pub(crate) fn way(&mut self, now: Time, posture: Posture, travel: &mut dyn Travel) -> Option<Way> {
-        let way = self
-            .extensions
-            .movement
-            .follower
-            .way(posture, now, self.config.stopping)?;
+        let movement = &mut self.extensions.movement;
+        let way = movement.follower.way(posture, now, self.config.stopping);
+        if let Some(robot) = &mut self.robot {
+            // A body that stops after each drive gives its way back for a new goal.
+            let kept = way.as_ref().filter(|_| !movement.own_body.news().stops_at_ends);
+            robot.note_granted_way(
+                kept.zip(posture.here)
+                    .and_then(|(way, here)| end_of_drive(way, here)),
+            );
+        }
+        let way = way?;
         Some(match self.takes_part() {
             true => self.with(now, travel, |parts, cx| {
                 if let Some(robot) = parts.robot.as_mut() {
@@ -237,6 +243,14 @@ impl Node {
             .as_ref()
             .map_or(0, |leader| leader.circles)
     }
+}
+
+/// Where the drive along `way` ends, and the metres from `here`. The ends of a ride say nothing of its length.
+fn end_of_drive(way: &Way, here: Point) -> Option<(Place, f64)> {
+    let Way::Drive(path) = way else { return None };
+    let add = |(from, metres): (Point, f64), to: &Point| (*to, metres + from.distance(*to));
+    let (end, metres) = path.points.iter().fold((here, 0.0), add);
+    (!path.by_lift).then_some((end.into(), metres))
 }
 
 /// Traffic control.

@@ -1,6 +1,7 @@
 //! What the body was told to do: the task in hand, or a refuge.
 
 use alloc::collections::VecDeque;
+use core::time::Duration;
 
 use ordered_float::OrderedFloat;
 
@@ -10,6 +11,7 @@ use crate::context::{Context, Moment};
 use crate::ids::TaskId;
 use crate::output::{Event, StopReason};
 use crate::place::Place;
+use crate::robot::Robot;
 use crate::time::{Time, UtcTime};
 
 /// A robot loop that lags by more changes of the plan than this halts its body.
@@ -22,6 +24,8 @@ pub(super) struct Motion {
     turn: Option<Time>,
     /// Where it waits, or goes to wait, since it lost a task because it was alone.
     refuge: Option<Place>,
+    /// The end of the granted way that the body drives whatever its goal, and the metres to there.
+    bound_for: Option<(Place, OrderedFloat<f64>)>,
     /// The latest tasks that the body has left for a change of the plan, since it was last stopped for another reason.
     replanned: VecDeque<TaskId>,
 }
@@ -108,10 +112,19 @@ impl Motion {
         core::mem::replace(&mut self.turn, turn) != turn
     }
 
-    /// When the body can drive on: now, unless it waits for resources.
-    pub(super) fn departure(&self, now: Moment) -> UtcTime {
+    pub(super) fn set_bound_for(&mut self, end: Option<(Place, f64)>) {
+        self.bound_for = end.map(|(place, metres)| (place, metres.into()));
+    }
+
+    /// Where and when the body can take a new way: here and now, unless it drives on granted floor or waits for resources.
+    pub(super) fn departure(&self, robot: &Robot, now: Moment) -> (Place, UtcTime) {
+        let (place, metres) = self.bound_for.unwrap_or((robot.pose().place, OrderedFloat(0.0)));
+        let drive = Duration::try_from_secs_f64(metres.0 / robot.speed()).unwrap_or_default();
         let turn = self.turn.filter(|_| self.current.is_some());
-        now.utc + turn.unwrap_or(Time::ZERO).since(now.time)
+        (
+            place,
+            now.utc + turn.unwrap_or(Time::ZERO).since(now.time).max(drive),
+        )
     }
 
     /// Chooses the nearest refuge. Returns whether the robot can reach one.

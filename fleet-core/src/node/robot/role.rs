@@ -419,6 +419,11 @@ impl RobotRole {
         self.work.set_pose(pose)
     }
 
+    /// The body will drive these metres to this `end` of its granted way, whatever the robot plans.
+    pub(crate) fn note_granted_way(&mut self, end: Option<(Place, f64)>) {
+        self.work.plan_from(end);
+    }
+
     pub(crate) fn charged(
         &mut self,
         level: f64,

@@ -196,12 +196,12 @@ impl Work {
         self.replan(cx);
     }
 
-    /// Brings the schedule up to now: it begins where the robot is, or when the work in hand began.
+    /// Brings the schedule up to now: it begins where the robot can take a new way, or when the work in hand began.
     pub(super) fn replan(&mut self, cx: &mut Context<'_>) {
         let at_work = self.motion.at_work();
         let (place, at) = at_work
             .and_then(|(task, begun)| self.plan.start_of_work(task, begun, cx.now.utc))
-            .unwrap_or_else(|| (self.robot.pose().place, self.motion.departure(cx.now)));
+            .unwrap_or_else(|| self.motion.departure(&self.robot, cx.now));
         self.plan.restart(place, at, self.commitments.aboard(), cx);
         self.plan.set_holdups(&self.briefed.get().holdups);
         let docks = self
@@ -437,6 +437,10 @@ impl Work {
 impl Work {
     pub(super) fn set_pose(&mut self, pose: Pose) -> Result<(), Invalid> {
         self.robot.moved(pose)
+    }
+
+    pub(super) fn plan_from(&mut self, end: Option<(Place, f64)>) {
+        self.motion.set_bound_for(end);
     }
 
     pub(super) fn set_charge(&mut self, level: f64, config: &Config) -> Result<(), Invalid> {

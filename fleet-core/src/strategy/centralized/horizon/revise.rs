@@ -10,7 +10,9 @@ use crate::allocate::search::Rounds;
 use crate::allocate::{Effort, Replanner, Snapshot};
 use crate::context::Context;
 use crate::ids::{RobotId, TaskId};
+use crate::message::Activity;
 use crate::sorted::SortedSet;
+use crate::task::Priority;
 
 /// The search takes ten tasks together for each new one, but at least and at most this many. With twice as many, routes
 /// hardly differ. The work of a step grows with the square.
@@ -38,6 +40,7 @@ impl Horizon {
         let (snapshot, backlog) = self.resume(work, facts, market, cx);
         let mut plan = snapshot.clone().into_plan(cx.travel);
         plan.forget_unheld();
+        price_turns(&mut plan, work, facts);
         let mut extension = plan.extend(&backlog, cx.travel);
 
         // What fits at the end of no route may fit between other tasks.
@@ -120,6 +123,28 @@ impl Horizon {
         snapshot.group = (tasks * visits / size.max(1)).max(tasks);
         plan.set_group(snapshot.group);
         self.search.step(plan, (new, rounds), snapshot, cx);
+    }
+}
+
+/// Under traffic control, taking the task that a robot drives to costs its braking and turning. A critical task is not
+/// kept from a nearer robot for that.
+fn price_turns(plan: &mut Replanner, work: &Work<'_>, facts: &Facts) {
+    let Some(division) = facts.floor.division() else {
+        return;
+    };
+    for (robot, route) in plan.routes() {
+        let is_own = |task: &TaskId| work.held.get(task) == Some(&robot);
+        // A robot that has begun a task drives for that one.
+        let moving = facts
+            .members
+            .get(robot)
+            .filter(|member| member.activity() == Activity::Travelling && member.holds.iter().all(is_own));
+        let first = route.into_iter().find(is_own).and_then(|task| facts.record(task));
+        if let Some((member, first)) = moving.zip(first)
+            && first.task.priority() != Priority::Critical
+        {
+            plan.set_under_way(first.task.id(), division.turning_way(), member.robot().speed());
+        }
     }
 }
 
