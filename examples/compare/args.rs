@@ -300,7 +300,7 @@ impl Args {
     }
 
     pub(crate) fn threads(&self) -> usize {
-        let cores = || std::thread::available_parallelism().map_or(1, usize::from);
-        self.threads.map_or_else(cores, |threads| threads as usize)
+        self.threads
+            .map_or_else(program::cores, |threads| threads as usize)
     }
 }

@@ -1,8 +1,10 @@
 //! All that has to be run, on several threads, each thing once.
 
 use std::collections::BTreeMap;
-use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
-use std::sync::mpsc::channel;
+use std::convert::Infallible;
+use std::sync::atomic::{AtomicBool, Ordering};
+
+use fleet_examples::program::in_parallel;
 
 use crate::case::Case;
 use crate::fleet::Fleet;
@@ -72,31 +74,17 @@ impl<'a> Work<'a> {
 
     /// Does it all, or until `stop`; tells `each` how much is done.
     pub(crate) fn run(&self, threads: usize, stop: &AtomicBool, each: impl Fn(usize)) -> Found {
-        let (next, pieces) = (AtomicUsize::new(0), self.pieces());
         let mut found = Found {
             cases: self.cases.clone(),
             ..Found::default()
         };
-        std::thread::scope(|scope| {
-            let (told, results) = channel();
-            for _ in 0..threads.min(pieces.len()) {
-                let (told, next, pieces) = (told.clone(), &next, &pieces);
-                scope.spawn(move || {
-                    while let Some(piece) = pieces.get(next.fetch_add(1, Ordering::Relaxed)) {
-                        let Some(result) = self.piece(piece, stop) else {
-                            return;
-                        };
-                        if told.send(result).is_err() {
-                            return;
-                        }
-                    }
-                });
-            }
-            drop(told);
-            for (done, result) in results.into_iter().enumerate() {
-                found.add(result);
-                each(done + 1);
-            }
+        let one = |piece: &Piece| self.piece(piece, stop);
+        let mut done = 0;
+        let Ok(()) = in_parallel(&self.pieces(), threads, false, one, |_, result| {
+            found.add(result);
+            done += 1;
+            each(done);
+            Ok::<(), Infallible>(())
         });
         found
     }

@@ -10,6 +10,7 @@ use clap::{ArgMatches, CommandFactory, FromArgMatches, Parser, ValueEnum};
 use fleet_core::Scheduling;
 use fleet_core::planted::Bug;
 use fleet_core::sim::Scale;
+use fleet_examples::program;
 use fleet_examples::run::Strategy;
 
 use crate::plant;
@@ -280,9 +281,8 @@ impl Args {
     }
 
     pub(crate) fn threads(&self) -> usize {
-        let cores = || std::thread::available_parallelism().map_or(1, usize::from);
         let asked = self.threads.and_then(|threads| threads.try_into().ok());
-        asked.unwrap_or_else(cores)
+        asked.unwrap_or_else(program::cores)
     }
 
     /// The command that runs one seed of these again, without some of its parts.

@@ -1,8 +1,9 @@
 //! All runs of a study, on several threads.
 
 use std::collections::BTreeMap;
-use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
-use std::sync::mpsc::channel;
+use std::sync::atomic::AtomicBool;
+
+use fleet_examples::program::in_parallel;
 
 use super::baseline::{self, Dispatcher};
 use super::bound::Bound;
@@ -66,33 +67,18 @@ pub(super) fn run(
     stop: &AtomicBool,
     each: impl Fn(usize),
 ) -> Result<Found, String> {
-    let next = AtomicUsize::new(0);
-    std::thread::scope(|scope| {
-        let (told, results) = channel();
-        for _ in 0..threads {
-            let (told, next) = (told.clone(), &next);
-            scope.spawn(move || {
-                while let Some(piece) = pieces.get(next.fetch_add(1, Ordering::Relaxed)) {
-                    let Some(result) = run_piece(study, *piece, stop).transpose() else {
-                        return;
-                    };
-                    if told.send((*piece, result)).is_err() {
-                        return;
-                    }
-                }
-            });
+    let (mut found, mut done) = (Found::default(), 0);
+    let one = |piece: &Piece| run_piece(study, *piece, stop).transpose();
+    in_parallel(pieces, threads, false, one, |piece, result| {
+        match result? {
+            Done::Baselines(baselines) => drop(found.baselines.insert(*piece, *baselines)),
+            Done::Fleet(figures) => drop(found.fleets.insert(*piece, figures)),
         }
-        drop(told);
-        let mut found = Found::default();
-        for (count, (piece, result)) in results.into_iter().enumerate() {
-            match result? {
-                Done::Baselines(baselines) => drop(found.baselines.insert(piece, *baselines)),
-                Done::Fleet(figures) => drop(found.fleets.insert(piece, figures)),
-            }
-            each(count + 1);
-        }
-        Ok(found)
-    })
+        done += 1;
+        each(done);
+        Ok::<(), String>(())
+    })?;
+    Ok(found)
 }
 
 /// `None` after `stop`.
