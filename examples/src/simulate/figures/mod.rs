@@ -49,6 +49,19 @@ pub(crate) struct Wait {
 }
 
 impl RobotTime {
+    /// The seconds by what the robots did. A summary and a sweep each have their word for `broken`.
+    pub(super) const fn parts(&self, broken: &'static str) -> [(&'static str, f64); 7] {
+        [
+            ("work", self.work),
+            ("driving", self.driving),
+            ("braking and turning", self.braking_and_turning),
+            ("waiting", self.waiting),
+            ("charging", self.charging),
+            ("idle", self.idle),
+            (broken, self.broken),
+        ]
+    }
+
     pub(super) fn of(sim: &Sim, waits: &Waits) -> Self {
         let mut sum = RobotTime::default();
         for time in sim.bodies().map(|body| body.time) {

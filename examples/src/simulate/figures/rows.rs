@@ -9,6 +9,8 @@ use crate::run::clock;
 /// The summary names this many places, if robots have waited at least this many seconds there.
 const NAMED: (usize, f64) = (3, 0.5);
 
+const BROKEN: &str = "out of order";
+
 impl Figures {
     /// Puts the figures before the other `groups`. They replace those of the same title.
     pub(crate) fn lead(&self, groups: &mut Vec<SummaryGroup>) {
@@ -59,27 +61,19 @@ impl Figures {
         rows
     }
 
-    fn parts(&self) -> [(&'static str, f64); 7] {
-        let time = self.robot_time;
-        [
-            ("work", time.work),
-            ("driving", time.driving),
-            ("braking and turning", time.braking_and_turning),
-            ("waiting", time.waiting),
-            ("charging", time.charging),
-            ("idle", time.idle),
-            ("out of order", time.broken),
-        ]
-    }
-
     fn percent(&self, seconds: f64) -> f64 {
-        let all: f64 = self.parts().iter().map(|(_, seconds)| seconds).sum();
+        let all: f64 = self
+            .robot_time
+            .parts(BROKEN)
+            .iter()
+            .map(|(_, seconds)| seconds)
+            .sum();
         100.0 * seconds / all.max(f64::MIN_POSITIVE)
     }
 
     fn shares(&self) -> Vec<Fact> {
         let (mut seconds, mut printed, mut rows) = (0.0, 0, Vec::new());
-        for (name, part) in self.parts() {
+        for (name, part) in self.robot_time.parts(BROKEN) {
             // Rounding the running sum makes the printed shares add up to 100.
             seconds += part.max(0.0);
             let tenths = (10.0 * self.percent(seconds)).round() as u32 - printed;

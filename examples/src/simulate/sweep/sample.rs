@@ -131,17 +131,8 @@ impl Sample {
     }
 
     /// The seconds of all robots, by what they did.
-    pub(super) fn time(&self) -> [(&'static str, f64); 7] {
-        let time = &self.figures.robot_time;
-        [
-            ("work", time.work),
-            ("driving", time.driving),
-            ("braking and turning", time.braking_and_turning),
-            ("waiting", time.waiting),
-            ("charging", time.charging),
-            ("idle", time.idle),
-            ("broken", time.broken),
-        ]
+    pub(super) const fn time(&self) -> [(&'static str, f64); 7] {
+        self.figures.robot_time.parts("broken")
     }
 }
 
