@@ -12,6 +12,16 @@ impl Node {
         self.robot.as_ref().is_some_and(|robot| robot.is_charging())
     }
 
+    /// The same, or it pauses before its next try.
+    #[cfg(feature = "sim")]
+    pub(crate) fn seeks_charge(&self) -> bool {
+        self.is_charging()
+            || self
+                .robot
+                .as_ref()
+                .is_some_and(|robot| robot.will_retry_charging())
+    }
+
     /// Whether the robot is to charge, and holds its charger if that is a resource.
     pub(crate) fn may_charge(&self, now: Time) -> bool {
         let holds = || self.resource_permit(&Purpose::Charging, now).is_some();

@@ -19,7 +19,7 @@ pub struct BodyView {
     pub doing: Doing,
     /// The stop, charger or refuge that it is bound for, or at.
     pub goal: Option<Place>,
-    /// Whether the robot waits for a charger, drives to one, or charges.
+    /// Whether the robot waits for a charger, drives to one, or charges. The pause after a try at a taken charger is such a wait.
     pub needs_charge: bool,
     /// Why it must stand, if it must.
     pub standstill: Option<Standstill>,
@@ -41,7 +41,7 @@ impl Sim {
             place: (!self.floor.is_removed(slot)).then(|| body.place_at(self.now)),
             doing: body.doing(),
             goal: body.goal(),
-            needs_charge: self.slots[slot].node.is_charging(),
+            needs_charge: self.slots[slot].node.seeks_charge(),
             standstill: body.standstill().or(is_blocked.then_some(Standstill::Blocked)),
             time: body.time_at(self.now),
         })

@@ -19,8 +19,6 @@ const PERIOD: f64 = 1.0;
 const NOTHING: f64 = 1e-9;
 /// Crowds and obstacles within this many metres of an earlier one count as that.
 const SAME_SPOT: f64 = 8.0;
-/// A robot that finds a plain charger taken tries again within this many seconds.
-const RETRY: f64 = 130.0;
 /// The report shows this many waits. They take about 2 MB of the page.
 const SHOWN: usize = 100_000;
 
@@ -30,8 +28,6 @@ pub(crate) struct Waits {
     resources: Vec<Resource>,
     /// The resources that each robot has last asked for on its way.
     wanted: BTreeMap<NodeId, Vec<String>>,
-    /// When each robot was last sent to a charger, unless it has got there.
-    sent: BTreeMap<NodeId, f64>,
     spots: (Buckets, Vec<Point>),
     looked: f64,
     robots: Vec<Account>,
@@ -63,7 +59,6 @@ impl Waits {
                 .map(|rules| Jams::new(rules.roadmap(), resources, travel())),
             resources: resources.clone(),
             wanted: BTreeMap::new(),
-            sent: BTreeMap::new(),
             spots: (Buckets::new(SAME_SPOT, []), Vec::new()),
             looked: 0.0,
             robots: input.scenario.robots.iter().map(|_| Account::default()).collect(),
@@ -74,31 +69,13 @@ impl Waits {
     }
 
     pub(crate) fn observe(&mut self, happening: &Happening<'_>) {
-        match happening {
-            Happening::Event {
-                node,
-                event:
-                    Event::Resource {
-                        purpose: Purpose::Way,
-                        change: Change::Waiting(names),
-                    },
-            } => {
-                self.wanted.insert(*node, names.clone());
-            }
-            Happening::Event {
-                node,
-                event: Event::Charge { .. },
-            } => {
-                self.sent.insert(*node, self.looked);
-            }
-            Happening::Body {
-                robot,
-                doing: Doing::Charging,
-                ..
-            } => {
-                self.sent.remove(&robot.node());
-            }
-            _ => {}
+        if let Happening::Event { node, event } = happening
+            && let Event::Resource {
+                purpose: Purpose::Way,
+                change: Change::Waiting(names),
+            } = event
+        {
+            self.wanted.insert(*node, names.clone());
         }
     }
 
@@ -112,11 +89,7 @@ impl Waits {
     pub(crate) fn look(&mut self, sim: &Sim) {
         let now = sim.now().as_secs_f64();
         let span = [std::mem::replace(&mut self.looked, now), now];
-        let mut bodies: Vec<BodyView> = sim.bodies().collect();
-        self.sent.retain(|_, at| now <= *at + RETRY);
-        for body in &mut bodies {
-            body.needs_charge |= self.sent.contains_key(&body.robot.node());
-        }
+        let bodies: Vec<BodyView> = sim.bodies().collect();
         let waited: Vec<f64> = bodies
             .iter()
             .enumerate()

@@ -117,6 +117,12 @@ impl Charging {
         self.is_ordered
     }
 
+    /// Whether the robot has failed at a charger, and still wants the charge.
+    #[cfg(feature = "sim")]
+    pub(super) const fn will_retry(&self) -> bool {
+        self.failures > 0 && self.want.is_some()
+    }
+
     /// People send the robot to charge, as soon as it is idle.
     pub(super) fn order(&mut self, robot: &Robot, cx: &mut Context<'_>) -> Result<(), ChargeError> {
         let battery = robot.battery().ok_or(ChargeError::NoBattery)?;

@@ -583,6 +583,11 @@ impl RobotRole {
         self.work.charging().is_on()
     }
 
+    #[cfg(feature = "sim")]
+    pub(crate) const fn will_retry_charging(&self) -> bool {
+        self.work.charging().will_retry()
+    }
+
     /// The chargers among the resources that this robot can use, the nearest first. If there is none, the robot stops
     /// waiting for one.
     pub(crate) fn chargers_to_ask_for(&mut self, cx: &mut Context<'_>) -> Option<Vec<String>> {
