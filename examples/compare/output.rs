@@ -16,7 +16,7 @@ pub(crate) fn print(results: &Results) -> io::Result<()> {
 pub(crate) fn print_text(text: &str) -> io::Result<()> {
     let mut out = io::stdout().lock();
     match write!(out, "{}", fleet_files::text::printable(text)) {
-        // Whoever reads our output may stop reading.
+        // A reader such as `head` may close the pipe early.
         Err(error) if error.kind() == io::ErrorKind::BrokenPipe => Ok(()),
         other => other,
     }

@@ -19,7 +19,7 @@ pub(crate) fn print(json: bool, summary: &Summary) -> io::Result<()> {
         write!(out, "{}", text(summary))
     };
     match printed {
-        // Whoever reads our output may stop reading.
+        // A reader such as `head` may close the pipe early.
         Err(error) if error.kind() == io::ErrorKind::BrokenPipe => Ok(()),
         other => other,
     }

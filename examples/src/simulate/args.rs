@@ -159,7 +159,7 @@ pub(crate) struct Args {
     #[arg(long, value_name = "COUNTS", value_parser = counts, help_heading = "Problem")]
     robots: Option<Counts>,
 
-    /// Use only the first so many chargers, each for one robot at a time. Or several counts to sweep, as for --robots.
+    /// Use only this many chargers, from the start of the list, each for one robot at a time. Or several counts to sweep, as for --robots.
     #[arg(long, value_name = "COUNTS", value_parser = counts, help_heading = "Problem")]
     chargers: Option<Counts>,
 

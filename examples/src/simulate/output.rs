@@ -35,7 +35,7 @@ impl Output<'_> {
             write!(out, "{}", printable(&self.text()))
         };
         match printed {
-            // Whoever reads our output may stop reading.
+            // A reader such as `head` may close the pipe early.
             Err(error) if error.kind() == io::ErrorKind::BrokenPipe => Ok(()),
             other => other,
         }

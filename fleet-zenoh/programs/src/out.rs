@@ -10,7 +10,7 @@ pub(crate) fn line(text: Arguments<'_>) {
     data(&crate::names::readable(&text.to_string()));
 }
 
-/// One line as it is, such as JSON. Whoever reads our output may stop reading: then there is nobody to go on for.
+/// One line as it is, such as JSON. The program ends if the reader has closed the pipe.
 pub(crate) fn data(text: &impl Display) {
     let mut out = io::stdout().lock();
     let printed = writeln!(out, "{}", printable(&text.to_string())).and_then(|()| out.flush());
