@@ -4,6 +4,7 @@ mod energy;
 mod events;
 mod figures;
 mod ghosts;
+mod lanes;
 mod large;
 mod live;
 mod lockstep;

@@ -20,6 +20,7 @@ mod reach;
 mod readings;
 mod reports;
 mod retries;
+mod speed;
 mod stage;
 #[cfg(feature = "std")]
 mod start;

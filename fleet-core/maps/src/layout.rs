@@ -289,7 +289,7 @@ impl Draft {
         if !keys.is_empty() {
             let has_limits = self.layout.lanes.iter().any(|lane| lane.limit.is_some());
             let exception = if has_limits {
-                " (but traffic control prices speed limits)"
+                " (but traffic control keeps speed limits)"
             } else {
                 ""
             };

@@ -28,6 +28,8 @@ impl Features {
     pub(crate) const BODY_STATE: Features = Features(1 << 8);
     /// A robot takes briefings that name the chargers which it cannot reach.
     pub(crate) const CHARGER_ACCESS: Features = Features(1 << 9);
+    /// A robot reads the speed limits of its steps.
+    pub(crate) const LANE_LIMITS: Features = Features(1 << 10);
     /// Those of this build.
     pub(crate) const OWN: Features = Self::COMMITMENTS
         .and(Self::PRESENCE)
@@ -38,7 +40,8 @@ impl Features {
         .and(Self::SIZES)
         .and(Self::HALTS)
         .and(Self::BODY_STATE)
-        .and(Self::CHARGER_ACCESS);
+        .and(Self::CHARGER_ACCESS)
+        .and(Self::LANE_LIMITS);
 
     pub(crate) const fn and(self, other: Features) -> Features {
         Features(self.0 | other.0)

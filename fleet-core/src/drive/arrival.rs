@@ -59,6 +59,7 @@ pub(super) fn adjustment(
         place,
         heading,
         leeway: course.tolerance(),
+        speed_limit: None,
     })
 }
 

@@ -108,6 +108,8 @@ pub trait Body {
     fn enter(&mut self, _grant: &Grant) {}
 
     /// Gives the body the values from the [settings of the fleet](crate::settings) that it must use from now on.
+    ///
+    /// Their [speed limit](Parameters::speed_limit) follows the lanes of the map, so it can change during a drive.
     fn configure(&mut self, _parameters: &Parameters) {}
 
     /// Tells the body what has become of its task, for a log or a display.

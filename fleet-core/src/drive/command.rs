@@ -34,15 +34,19 @@ pub struct Target {
     pub heading: Option<f64>,
     /// Under traffic control, the metres that the body may be [from its line](super::Body::set_leeway).
     pub leeway: Option<f64>,
+    /// Under traffic control, the lowest speed limit of the lanes on its line, in metres a second. A body that obeys
+    /// [`configure`](super::Body::configure) need not read this.
+    pub speed_limit: Option<f64>,
 }
 
 impl Target {
-    /// Creates a target without a heading or a leeway.
+    /// Creates a target without a heading, a leeway or a speed limit.
     pub const fn new(place: Place) -> Self {
         Target {
             place,
             heading: None,
             leeway: None,
+            speed_limit: None,
         }
     }
 }

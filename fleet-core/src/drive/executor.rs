@@ -337,6 +337,8 @@ impl<B: Body> Executor<B> {
         }
         self.set_doubt(reply.doubt);
         self.follow_course(has_new_resources, reply.is_drive_barred);
+        self.machine
+            .limit_speed(self.course.way(), reply.bearings.top_speed);
         if let (Goal::Task(job), None, true) = (&mut self.goal, reply.doubt, reply.is_in_hand) {
             job.permitted = now;
         }

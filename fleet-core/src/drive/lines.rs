@@ -3,8 +3,9 @@
 use super::body::Body;
 use super::command::Target;
 use super::machine::Machine;
+use super::speed::metres_a_second;
 use super::stage::Goal;
-use crate::movement::{Path, Way, is_on};
+use crate::movement::{Path, SpeedLimit, Way, is_on};
 use crate::place::{Place, Point};
 use crate::time::Time;
 
@@ -60,7 +61,8 @@ impl Lines {
         let Some((to, leeway)) = points.get(last).zip(leeway) else {
             return;
         };
-        machine.follow(now, target(*to, *leeway, goal), path.by_lift);
+        let limit = path.limits.iter().take(last + 1).flatten().min().copied();
+        machine.follow(now, target(*to, *leeway, limit, goal), path.by_lift);
         (self.given, self.rides) = (
             (path.ticket, path.passed.wrapping_add(last as u32 + 1)),
             path.by_lift,
@@ -73,9 +75,9 @@ impl Lines {
         if self.rides || path.by_lift {
             return;
         }
-        let lines = path.points.iter().zip(&path.leeways);
-        for (point, leeway) in lines.skip(self.given.1.wrapping_sub(path.passed) as usize) {
-            self.stops_at_corners = !machine.extend(target(*point, *leeway, goal));
+        let lines = path.points.iter().zip(&path.leeways).zip(&path.limits);
+        for ((point, leeway), limit) in lines.skip(self.given.1.wrapping_sub(path.passed) as usize) {
+            self.stops_at_corners = !machine.extend(target(*point, *leeway, *limit, goal));
             if self.stops_at_corners {
                 return;
             }
@@ -85,9 +87,10 @@ impl Lines {
 }
 
 /// The end of a line with this many `millimetres` of leeway.
-fn target(to: Point, millimetres: u16, goal: &Goal) -> Target {
+fn target(to: Point, millimetres: u16, limit: SpeedLimit, goal: &Goal) -> Target {
     Target {
         leeway: Some(f64::from(millimetres) / 1e3),
+        speed_limit: metres_a_second(limit),
         ..goal.target(to.into())
     }
 }

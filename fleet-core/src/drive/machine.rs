@@ -7,8 +7,9 @@ use super::command::{BodyCommand, Target};
 use super::motion::{Motion, QUIET};
 use super::poses::{Bearings, Poses};
 use super::reach::Passage;
+use super::speed;
 use super::state::{BodyState, Mode};
-use crate::movement::{Posture, Trouble};
+use crate::movement::{Posture, Trouble, Way};
 use crate::place::{Place, Point, Pose};
 use crate::settings::Parameters;
 use crate::time::Time;
@@ -26,6 +27,8 @@ pub(super) struct Machine<B> {
     sent_to: Option<Place>,
     /// What the node was last told of the body's mode.
     told: (Option<Trouble>, Mode),
+    /// What the body was last configured with.
+    parameters: Parameters,
 }
 
 impl<B: Body> Machine<B> {
@@ -46,6 +49,7 @@ impl<B: Body> Machine<B> {
             poses: Poses::default(),
             sent_to: None,
             told: Default::default(),
+            parameters: Parameters::default(),
         }
     }
 
@@ -161,7 +165,25 @@ impl<B: Body> Machine<B> {
     pub(super) fn configure(&mut self, parameters: &Parameters) {
         // The speed limit may change.
         self.motion.stop_timing();
-        self.body.configure(parameters);
+        let lane_limit = self.parameters.lane_limit;
+        self.parameters.clone_from(parameters);
+        self.parameters.lane_limit = lane_limit;
+        self.body.configure(&self.parameters);
+    }
+
+    /// Gives the body the speed limit for its place on `way`, if that has changed.
+    pub(super) fn limit_speed(&mut self, way: Option<&Way>, top_speed: f64) {
+        let limit = match way.zip(self.here()) {
+            Some((Way::Drive(path), here)) => {
+                speed::allowed(path, here, top_speed, self.state.footprint.braking()).map(Into::into)
+            }
+            _ if self.motion.is_still() => None,
+            // It brakes, or drives the last bit of its line.
+            _ => return,
+        };
+        if core::mem::replace(&mut self.parameters.lane_limit, limit) != limit {
+            self.body.configure(&self.parameters);
+        }
     }
 
     pub(super) fn halt(&mut self) {

@@ -32,6 +32,9 @@
 //!         self.follower.progress() // or `Busy`, while the arms work
 //!     }
 //!     fn renew(&mut self, left: Duration) { self.follower.renew(left) }
+//!     fn configure(&mut self, values: &fleet_core::settings::Parameters) {
+//!         self.follower.set_speed_limit(values.speed_limit()) // of the fleet, and of the lane
+//!     }
 //!     fn halt(&mut self) { self.sdk.stop() }
 //!     fn pose(&self) -> Pose { self.sdk.pose() }
 //!     fn stops_by_itself(&self) -> bool { true } // the SDK ends each velocity after its duration
@@ -148,7 +151,7 @@ impl Follower {
         self.permitted = self.stepped + left;
     }
 
-    /// Sets the [speed limit](crate::settings::Parameters::speed_limit) of the fleet, in metres a second.
+    /// Sets the [speed limit](crate::settings::Parameters::speed_limit) of the fleet and the lane, in metres a second.
     pub fn set_speed_limit(&mut self, limit: Option<f64>) {
         self.speed_limit = limit.map_or(f64::INFINITY, |limit| limit.max(0.0));
     }

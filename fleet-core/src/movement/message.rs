@@ -5,6 +5,7 @@
 
 use alloc::string::String;
 use alloc::vec::Vec;
+use core::num::NonZeroU16;
 
 use ordered_float::OrderedFloat;
 use serde::{Deserialize, Serialize};
@@ -39,7 +40,12 @@ pub(crate) enum Message {
     TroubledBody(u32, Time, BodyNews, Trouble),
     /// A person has confirmed the pose that the robot doubts, with this restart count and under this number.
     ConfirmPose(u32, u32),
+    /// An answer with the leeway and the speed limit of each step, if any has a limit.
+    LimitedAnswer(Answer, Vec<(u16, SpeedLimit)>),
 }
+
+/// In millimetres a second.
+pub(crate) type SpeedLimit = Option<NonZeroU16>;
 
 /// Where a body may be without a claim: its last believed place, and the one that its robot doubts.
 pub(crate) type Sightings = [Option<Point>; 2];
@@ -134,6 +140,9 @@ pub(crate) struct Report {
     pub(super) size: Size,
     #[serde(skip)]
     pub(super) sightings: Sightings,
+    /// Whether the robot reads speed limits, if it has stated its features. The witness that receives the report adds this.
+    #[serde(skip)]
+    pub(crate) reads_limits: Option<bool>,
 }
 
 /// What the stored table has for a robot.
@@ -177,6 +186,9 @@ pub(crate) struct Step {
     /// In millimetres. It travels beside the answer, which earlier builds must still read.
     #[serde(skip)]
     pub(super) leeway: u16,
+    /// It travels in the same way.
+    #[serde(skip)]
+    pub(super) limit: SpeedLimit,
 }
 
 impl Message {
@@ -188,7 +200,17 @@ impl Message {
         }
     }
 
-    pub(super) fn of_answer(answer: Answer) -> Self {
+    /// The forms of `answer` for a robot that `reads_limits` or not. One that has not said so gets both.
+    pub(super) fn of_answer(answer: Answer, reads_limits: Option<bool>) -> impl Iterator<Item = Self> {
+        let steps = || answer.steps.iter().flat_map(|steps| &steps.further);
+        let has_limits = reads_limits != Some(false) && steps().any(|step| step.limit.is_some());
+        let beside = || steps().map(|step| (step.leeway, step.limit)).collect();
+        let limited = has_limits.then(|| Message::LimitedAnswer(answer.clone(), beside()));
+        let plain = (!has_limits || reads_limits.is_none()).then(|| Self::without_limits(answer));
+        limited.into_iter().chain(plain)
+    }
+
+    fn without_limits(answer: Answer) -> Self {
         let leeways = || {
             answer
                 .steps
@@ -211,6 +233,13 @@ impl Message {
                 steps.zip(leeways).for_each(|(step, leeway)| step.leeway = leeway);
                 Message::Answer(answer)
             }
+            Message::LimitedAnswer(mut answer, beside) => {
+                let steps = answer.steps.iter_mut().flat_map(|steps| &mut steps.further);
+                steps
+                    .zip(beside)
+                    .for_each(|(step, its)| (step.leeway, step.limit) = its);
+                Message::Answer(answer)
+            }
             Message::StrayReport(report, size, sightings) => Message::Report(Report {
                 size,
                 sightings,
@@ -231,5 +260,46 @@ impl Message {
     pub(crate) fn send(&self, to: NodeId, cx: &mut Context<'_>) {
         cx.out
             .send_extension(Destination::Node(to), Class::Control, KIND, self);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use alloc::vec;
+
+    use super::*;
+
+    #[test]
+    fn each_robot_gets_an_answer_that_it_can_read() {
+        let answer = |limit| Answer {
+            claim: ClaimId::default(),
+            echo: None,
+            target: None,
+            steps: Some(Steps {
+                tolerance: 0.1.into(),
+                start: Point::new(0.0, 0.0),
+                first: 1,
+                further: vec![Step {
+                    points: vec![Point::new(1.0, 0.0)],
+                    by_lift: false,
+                    leeway: 200,
+                    limit: NonZeroU16::new(limit),
+                }],
+            }),
+            pace: None,
+        };
+        let received = |message: Message| {
+            let bytes = postcard::to_allocvec(&message).unwrap();
+            (
+                bytes[0],
+                postcard::from_bytes::<Message>(&bytes).unwrap().unpacked(),
+            )
+        };
+        let sent = |limit, reads| Vec::from_iter(Message::of_answer(answer(limit), reads).map(received));
+        let both = [(9, Message::Answer(answer(300))), (5, Message::Answer(answer(0)))];
+        assert_eq!(sent(300, None), both);
+        assert_eq!(sent(300, Some(true)), both[..1]);
+        assert_eq!(sent(300, Some(false)), both[1..]);
+        assert_eq!(sent(0, Some(true)), both[1..]);
     }
 }

@@ -45,7 +45,7 @@ pub(crate) use division::Division;
 pub(crate) use follower::{Follower, Path, Posture, Way};
 pub use footprint::Footprint;
 pub(crate) use leader::{Leader, Roster, Survey};
-pub(crate) use message::{BodyNews, Intent, KIND, Message, Obstruction, Trouble};
+pub(crate) use message::{BodyNews, Intent, KIND, Message, Obstruction, SpeedLimit, Trouble};
 pub use order::{Closure, FloorError, FloorOrder};
 pub(crate) use pace::Pace;
 pub use planner::{Aim, Heading, Move, Mover, Planner, PlannerSettings, Spacing};

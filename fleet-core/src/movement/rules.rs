@@ -315,6 +315,10 @@ impl Rules {
                 .any(|k| self.typed_lanes[*k].lanes.binary_search(&lane).is_ok())
     }
 
+    pub(super) fn has_speed_limits(&self) -> bool {
+        self.slowest_lane > 0.0
+    }
+
     /// The longest time that a robot of this `speed` needs for a lane.
     pub(super) fn longest_step(&self, speed: f64) -> Duration {
         Duration::try_from_secs_f64(self.slowest_lane.max(self.longest_lane / speed)).unwrap_or(Duration::MAX)

@@ -5,6 +5,7 @@ use alloc::format;
 use alloc::string::String;
 use core::fmt;
 
+use ordered_float::OrderedFloat;
 use serde::{Deserialize, Serialize};
 
 use super::{Parameter, Section, SettingsError, Value, built_in, invalid};
@@ -60,6 +61,8 @@ pub enum Item {
 pub struct Parameters {
     version: u64,
     values: SortedMap<String, (Value, Option<Layer>)>,
+    /// What the lanes of its way allow at present. Only a body is told that.
+    pub(crate) lane_limit: Option<OrderedFloat<f64>>,
 }
 
 impl fmt::Display for Layer {
@@ -105,7 +108,11 @@ impl Parameters {
                 _ => {}
             }
         }
-        Parameters { version, values }
+        Parameters {
+            version,
+            values,
+            lane_limit: None,
+        }
     }
 
     /// Returns the version of the settings that the values are from. 0 if the fleet has none.
@@ -118,11 +125,24 @@ impl Parameters {
         self.values.get(name).map(|(value, _)| value)
     }
 
+    /// Returns the highest speed that is allowed now, in metres a second. A [`Body`](crate::Body) must keep to it.
+    ///
+    /// It is the [fleet's limit](Self::fleet_speed_limit). In the values that a body [gets](crate::Body::configure), it is lower
+    /// on a slow lane and just before one.
+    pub fn speed_limit(&self) -> Option<f64> {
+        let of_lane = self.lane_limit.map(|limit| limit.0);
+        self.fleet_speed_limit()
+            .into_iter()
+            .chain(of_lane)
+            .reduce(f64::min)
+    }
+
     /// Returns the highest speed that the parameter `speed` allows, in metres a second, and at least 0.01. `None` if no
     /// number is set.
     ///
-    /// The node plans with the lower of this limit and the robot's own speed. A [`Body`](crate::Body) must keep to it.
-    pub fn speed_limit(&self) -> Option<f64> {
+    /// The node plans with the lower of this limit and the robot's own speed. It is enough for a body that keeps
+    /// the [limit of each line](crate::drive::Target::speed_limit) by itself.
+    pub fn fleet_speed_limit(&self) -> Option<f64> {
         Some(self.get(built_in::SPEED)?.as_f64()?.max(built_in::SLOWEST))
     }
 

@@ -589,6 +589,8 @@ impl drive::Body for Body {
             .top_speed
             .min(parameters.speed_limit().unwrap_or(f64::INFINITY));
         let (stretch, now) = (std::mem::replace(&mut self.speed, speed) / speed, self.settled);
+        // Observers and the count of overlaps must get the new times of its route.
+        self.commands += u64::from(self.is_led && stretch != 1.0);
         if stretch == 1.0 || !self.is_driving() || (!self.route.is_empty() && self.plan(&[])) {
             return;
         }

@@ -9,6 +9,7 @@ use fleet_core::health::{Level, Status};
 use fleet_core::journal::MemoryStorage;
 use fleet_core::movement::Footprint;
 use fleet_core::resource::{Grant, Kind, Region, Resource};
+use fleet_core::settings::Parameters;
 use fleet_core::transport::{Incoming, Outgoing, SendError};
 use fleet_core::{
     BatterySpec, Body, Config, Driver, Euclidean, Journal, MemoryNetwork, MemoryTransport, Node, NodeId,
@@ -69,6 +70,7 @@ pub(super) struct Cart {
     pub(super) y: f64,
     pub(super) heading: f64,
     pub(super) speed: f64,
+    pub(super) limit: Option<f64>,
     pub(super) level: Option<f64>,
     pub(super) is_lost: bool,
     pub(super) is_stuck: bool,
@@ -170,6 +172,10 @@ impl Body for Cart {
         }
     }
 
+    fn configure(&mut self, parameters: &Parameters) {
+        self.limit = parameters.speed_limit();
+    }
+
     fn number_work(&mut self, number: u64) {
         self.number = number;
     }
@@ -183,7 +189,7 @@ impl Body for Cart {
             if self.is_stuck {
                 return self.says.clone().unwrap_or(Progress::Failed("stuck".into()));
             }
-            let step = self.speed * TICK.as_secs_f64();
+            let step = self.speed.min(self.limit.unwrap_or(f64::INFINITY)) * TICK.as_secs_f64();
             self.x = target.clamp(self.x - step, self.x + step);
             self.target.set(Some(target).filter(|target| *target != self.x));
         }

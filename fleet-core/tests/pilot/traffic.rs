@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use fleet_core::drive::Standstill;
-use fleet_core::movement::{FloorOrder, Roadmap, Rules};
+use fleet_core::movement::{FloorOrder, Roadmap, RoadmapBuilder, Rules};
 use fleet_core::travel::RoadMapSpec;
 use fleet_core::{Blockage, Node, Point};
 
@@ -231,4 +231,42 @@ fn a_person_can_remove_a_halted_robot_whose_body_was_lost_in_a_drive() {
         Some(fleet_core::Condition::Halted)
     );
     site.chief_turn().order_floor(FloorOrder::Remove(robot)).unwrap();
+}
+
+#[test]
+fn a_body_slows_down_before_a_slow_lane_and_stays_slow_on_it_after_a_halt() {
+    let mut roads = RoadmapBuilder::new(0.45).unwrap();
+    let [east, west] = [20.0, 0.0].map(|x| roads.vertex(Point::new(x, 0.0)).unwrap());
+    let bends = [5.5, 8.5].map(|x| Point::new(x, 0.0));
+    roads
+        .road_with_limits(west, east, &bends, 20.0, &[None, Some(0.3), Some(0.8)])
+        .unwrap();
+    let rules = Rules::new(roads.build().unwrap(), 0.15).unwrap().with_robots(1);
+    let mut site = Site::new(config(), [Cart::at(0.0)]);
+    site.chief.node_mut().control_movement(rules).unwrap();
+    site.submit(task(1, &[20.0]));
+    let mut pass = |x: f64, halts: bool| {
+        site.until("it gets there", |site| site.cart(0).x >= x);
+        let limit = site.cart(0).limit;
+        if halts {
+            site.halt(0, true);
+            site.wait(3);
+            site.halt(0, false);
+        }
+        limit
+    };
+    assert_eq!(pass(3.0, false), None);
+    assert!(pass(4.4, false).is_some_and(|limit| limit > 0.3 && limit < 1.0));
+    assert_eq!(
+        [
+            pass(5.0, false),
+            pass(6.3, true),
+            pass(6.6, false),
+            pass(8.5, false)
+        ],
+        [Some(0.3); 4]
+    );
+    assert_eq!(pass(9.5, false), Some(0.8));
+    site.until("the task is done", |site| site.is_done(1));
+    assert_eq!(site.cart(0).limit, None);
 }

@@ -28,6 +28,8 @@ pub(crate) struct Drive {
     pub(crate) asked: Option<Point>,
     /// The points that are not released yet. `None` until the way to the goal is found.
     pub(crate) points: Option<VecDeque<Point>>,
+    /// Under traffic control, the speed limits of the lines that end at the last of these points.
+    pub(crate) limits: VecDeque<Option<f64>>,
     /// Whether each edge comes in a message of its own, to try updates.
     pub(crate) is_stepwise: bool,
     /// The sequence id, the point and the length of each released hop that the vehicle has not finished.
@@ -128,7 +130,11 @@ impl Drive {
             else {
                 break;
             };
-            let limits = [hop.rules.max_speed, terms.speed_limit];
+            self.limits
+                .drain(..self.limits.len().saturating_sub(points.len()));
+            let of_lanes = self.limits.iter().take(used).flatten().copied().reduce(f64::min);
+            // The layout knows the limit for this type of vehicle.
+            let limits = [hop.rules.max_speed.or(of_lanes), terms.speed_limit];
             hop.rules.max_speed = limits.into_iter().flatten().reduce(f64::min);
             // The layout knows how this type of vehicle can stand on a node, so its heading comes first.
             let facing = terms.facing.filter(|(stop, _)| is_same(*stop, hop.to.point));

@@ -65,7 +65,7 @@ fn counting_from(of_site: &SiteRoadmap, corner: Point) -> Result<Roadmap, Invali
         let bends: Vec<Point> = roadmap.bends(number).iter().copied().map(moved).collect();
         match lane.by_lift {
             true => builder.ride(lane.from, lane.to, lane.length)?,
-            false => builder.road(lane.from, lane.to, &bends, lane.length)?,
+            false => builder.limited_road(lane.from, lane.to, &bends, lane.length, lane.least_time)?,
         }
     }
     builder.build()

@@ -44,8 +44,8 @@ pub(super) fn add_cells(
 /// The levels that consist of lanes.
 #[derive(Default)]
 pub(super) struct Lanes {
-    /// The metres from each spot to the next ones, and the seconds that they take at the speed limit.
-    next: BTreeMap<Spot, BTreeMap<Spot, (f64, f64)>>,
+    /// The metres from each spot to the next ones, and the speed limit.
+    next: BTreeMap<Spot, BTreeMap<Spot, (f64, Option<f64>)>>,
     /// Who may drive from one spot to the next.
     users: BTreeMap<[Spot; 2], Limit>,
     /// The spot of the graph at which each place and each stop of a lift is.
@@ -110,9 +110,11 @@ impl Lanes {
             let others = self.users.entry([from, to]).or_insert(users);
             *others = others.or(users);
             self.next.entry(to).or_default();
-            let new = (metres, limit.map_or(0.0, |limit| metres / limit));
+            let new = (metres, limit);
+            let cost =
+                |(metres, limit): (f64, Option<f64>)| (metres, limit.map_or(0.0, |limit| metres / limit));
             let known = self.next.entry(from).or_default().entry(to).or_insert(new);
-            if new < *known {
+            if cost(new) < cost(*known) {
                 *known = new;
             }
         }
@@ -172,18 +174,19 @@ impl Lanes {
             if bends.remove(&start).is_some() {
                 numbers.insert(start, builder.vertex(network.plane.point(start))?);
             }
-            for (&first, &(mut metres, mut seconds)) in &self.next[&start] {
+            for (&first, &(mut metres, limit)) in &self.next[&start] {
                 let (mut before, mut at, mut way) = (start, first, Vec::new());
-                let mut users = self.users[&[start, first]];
+                let (mut users, mut limits) = (self.users[&[start, first]], vec![limit]);
                 while let Some(&[a, b]) = bends.get(&at) {
                     passed.insert(at);
                     way.push(network.plane.point(at));
                     (before, at) = (at, if a == before { b } else { a });
                     let next = self.next[&before][&at];
-                    (metres, seconds) = (metres + next.0, seconds + next.1);
+                    metres += next.0;
+                    limits.push(next.1);
                     users = users.and(self.users[&[before, at]]);
                 }
-                builder.limited_road(numbers[&start], numbers[&at], &way, metres, seconds)?;
+                builder.road_with_limits(numbers[&start], numbers[&at], &way, metres, &limits)?;
                 roads.add([numbers[&start], numbers[&at]], way, users);
             }
         }

@@ -328,6 +328,7 @@ impl Follower {
             claim,
             size,
             sightings,
+            reads_limits: None,
         };
         let is_repeat = !is_new && !self.is_answered;
         (self.sent, self.is_answered, self.next) = (Some(report), false, now + cx.config.retry);

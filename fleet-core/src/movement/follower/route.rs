@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 use ordered_float::OrderedFloat;
 
 use crate::movement::footprint::metres;
-use crate::movement::message::Steps;
+use crate::movement::message::{SpeedLimit, Steps};
 use crate::movement::roadmap::{Line, along, is_on, share_of};
 use crate::place::Point;
 
@@ -37,6 +37,7 @@ struct Waypoint {
     by_lift: bool,
     /// Of the line that ends here, in millimetres.
     leeway: u16,
+    limit: SpeedLimit,
 }
 
 /// Points that the body may drive to in one go.
@@ -49,6 +50,8 @@ pub(crate) struct Path {
     pub(crate) points: Vec<Point>,
     /// For each point, how many millimetres the body may be from the line that ends there.
     pub(crate) leeways: Vec<u16>,
+    /// For each point, how fast the body may be on that line.
+    pub(crate) limits: Vec<SpeedLimit>,
     /// Whether this is a ride in a lift, to the only point.
     pub(crate) by_lift: bool,
 }
@@ -68,7 +71,7 @@ impl Route {
         route
     }
 
-    /// Adds those of `steps` that are new. Returns whether there were any.
+    /// Adds those of `steps` that are new. Returns whether the route has changed.
     pub(super) fn extend(&mut self, steps: &Steps) -> bool {
         let (before, known) = (self.last, self.last.checked_sub(steps.first));
         for step in steps
@@ -82,10 +85,25 @@ impl Route {
                     ends_step: count == step.points.len(),
                     by_lift: step.by_lift,
                     leeway: step.leeway,
+                    limit: step.limit,
                 }));
             self.last = self.last.saturating_add(1);
         }
-        self.last != before
+        self.take_limits(steps) || self.last != before
+    }
+
+    /// A step may have come first in an answer without limits. Returns whether any limit is new.
+    fn take_limits(&mut self, steps: &Steps) -> bool {
+        let (mut finished, mut is_news) = (self.reached, false);
+        for to in &mut self.ahead {
+            let told = finished
+                .checked_sub(steps.first)
+                .and_then(|k| steps.further.get(k as usize)?.limit);
+            is_news |= to.limit.is_none() && told.is_some();
+            to.limit = to.limit.or(told);
+            finished = finished.saturating_add(to.ends_step.into());
+        }
+        is_news
     }
 
     /// Drops the points that a body at `here` has surely passed. Returns `false` if the body is not on the route.
@@ -240,6 +258,7 @@ impl Route {
                 .take(points.len())
                 .map(|to| to.leeway.max(tolerance))
                 .collect(),
+            limits: self.ahead.iter().take(points.len()).map(|to| to.limit).collect(),
             points,
             by_lift,
         }
@@ -282,6 +301,7 @@ mod tests {
             points: alloc::vec![Point::new(x, y)],
             by_lift: false,
             leeway: 0,
+            limit: None,
         };
         let mut route = Route::new(
             &Steps {

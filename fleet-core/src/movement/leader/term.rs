@@ -222,6 +222,8 @@ impl Term {
                 .and_then(|base| base.told(rules)),
             pace,
         };
-        Message::of_answer(answer).send(robot.node(), cx);
+        for message in Message::of_answer(answer, tracked.report.and_then(|report| report.reads_limits)) {
+            message.send(robot.node(), cx);
+        }
     }
 }

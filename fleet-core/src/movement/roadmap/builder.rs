@@ -25,8 +25,8 @@ const SKIPPED: usize = 5;
 pub struct RoadmapBuilder {
     radius: f64,
     points: Vec<Point>,
-    /// The length and the least time of each road, forwards and backwards.
-    roads: SortedMap<Course, [Option<(f64, f64)>; 2]>,
+    /// Each road, forwards and backwards.
+    roads: SortedMap<Course, [Option<Direction>; 2]>,
     rides: SortedMap<(u32, u32), f64>,
     /// Roads between two of these vertices are not cut.
     nodes: SortedSet<u32>,
@@ -34,6 +34,14 @@ pub struct RoadmapBuilder {
 
 /// The start of a road, its end, and the bends between them.
 type Course = (u32, u32, Vec<Point>);
+
+/// One direction of a road.
+#[derive(Clone, PartialEq, PartialOrd, Debug)]
+struct Direction {
+    length: f64,
+    /// For each line of the course, the seconds that the whole road would take at its speed limit. Empty without limits.
+    least_times: Vec<f64>,
+}
 
 /// A point at which a road may be cut.
 struct Cut {
@@ -106,8 +114,45 @@ impl RoadmapBuilder {
         length: f64,
         least_time: f64,
     ) -> Result<(), Invalid> {
-        self.check(from, to, length)?;
         in_range("least_time", least_time, 0.0, f64::MAX)?;
+        self.add_road([from, to], bends, length, &|_| least_time)
+    }
+
+    /// Adds a [road](Self::road) whose straight lines have these speed `limits`, in metres a second. Each lane that it is
+    /// cut into gets the lowest limit of its own lines.
+    ///
+    /// # Errors
+    /// As for a road, if a limit is not from 0.001 to 1,000, or unless `limits` has one item more than `bends`.
+    pub fn road_with_limits(
+        &mut self,
+        from: u32,
+        to: u32,
+        bends: &[Point],
+        length: f64,
+        limits: &[Option<f64>],
+    ) -> Result<(), Invalid> {
+        if limits.len() != bends.len() + 1 {
+            return Err(Invalid::new(
+                "limits",
+                Problem::Other("must have an item for each line"),
+            ));
+        }
+        for limit in limits.iter().flatten() {
+            in_range("limits", *limit, 1e-3, 1e3)?;
+        }
+        self.add_road([from, to], bends, length, &|line| {
+            limits[line].map_or(0.0, |limit| length / limit)
+        })
+    }
+
+    fn add_road(
+        &mut self,
+        [from, to]: [u32; 2],
+        bends: &[Point],
+        length: f64,
+        least_time: &dyn Fn(usize) -> f64,
+    ) -> Result<(), Invalid> {
+        self.check(from, to, length)?;
         for bend in bends {
             Place::Point(*bend)
                 .check()
@@ -117,9 +162,11 @@ impl RoadmapBuilder {
         let back = (to, from, bends.iter().rev().copied().collect());
         let direction = usize::from(back < there);
         let known = &mut self.roads.entry(there.min(back)).or_default()[direction];
-        *known = known
-            .filter(|known| *known <= (length, least_time))
-            .or(Some((length, least_time)));
+        let times = (0..=bends.len()).map(|line| least_time([line, bends.len() - line][direction]));
+        let has_limits = times.clone().any(|seconds| seconds > 0.0);
+        let least_times = times.filter(|_| has_limits).collect();
+        let new = Direction { length, least_times };
+        *known = known.take().filter(|known| *known <= new).or(Some(new));
         Ok(())
     }
 
@@ -164,16 +211,19 @@ impl RoadmapBuilder {
             for pair in ends.windows(2).filter(|pair| pair[0].0 != pair[1].0) {
                 let ((a, start, first), (b, end, last)) = (pair[0], pair[1]);
                 let bends = bends[first..last].iter().copied();
-                let piece = |from, to, (length, least_time): (f64, f64)| Lane {
-                    least_time: least_time * (end - start),
-                    ..Lane::driven(from, to, length * (end - start))
+                let piece = |from, to, road: &Direction| {
+                    let times = road.least_times.get(first..=last).unwrap_or_default();
+                    Lane {
+                        least_time: times.iter().copied().fold(0.0, f64::max) * (end - start),
+                        ..Lane::driven(from, to, road.length * (end - start))
+                    }
                 };
                 if let Some(road) = there {
-                    lanes.push(piece(a, b, *road));
+                    lanes.push(piece(a, b, road));
                     all_bends.push(bends.clone());
                 }
                 if let Some(road) = back {
-                    lanes.push(piece(b, a, *road));
+                    lanes.push(piece(b, a, road));
                     all_bends.push(bends.rev());
                 }
             }

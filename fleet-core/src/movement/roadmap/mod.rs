@@ -74,6 +74,11 @@ impl Lane {
         }
     }
 
+    /// In metres a second.
+    pub(super) fn speed_limit(&self) -> Option<f64> {
+        (self.least_time > 0.0 && self.length > 0.0).then(|| self.length / self.least_time)
+    }
+
     /// The metres that a robot of this `speed` drives elsewhere in the time that it needs here.
     pub(super) fn length_at(&self, speed: f64) -> f64 {
         self.length.max(self.least_time * speed)

@@ -5,10 +5,11 @@
 use alloc::vec;
 use alloc::vec::Vec;
 use core::iter;
+use core::num::NonZeroU16;
 
 use crate::movement::footprint::{Size, metres};
-use crate::movement::message::{self, ClaimId, Steps};
-use crate::movement::roadmap::{Floor, Line, Roadmap, is_on, nearest_on};
+use crate::movement::message::{self, ClaimId, SpeedLimit, Steps};
+use crate::movement::roadmap::{Floor, Line, Roadmap, along, is_on, nearest_on};
 use crate::movement::rules::Rules;
 use crate::place::Point;
 
@@ -98,6 +99,29 @@ impl Step {
         let ends = bends.clone().chain([if self.by_lift { from } else { to }]);
         let lines = iter::once(from).chain(bends).zip(ends).map(|(a, b)| [a, b]);
         lines.chain(self.by_lift.then_some([to; 2]))
+    }
+
+    /// The limit of its lane, which is found by its shape, since notes are not stored. A step that is no lane, such as the
+    /// rest of one after a halt, has the lowest limit of the lanes that it runs on.
+    fn speed_limit(&self, from: Point, rules: &Rules) -> SpeedLimit {
+        if self.by_lift || !rules.has_speed_limits() {
+            return None;
+        }
+        let (roadmap, line) = (&rules.roadmap, [from, self.end.point]);
+        let mut lanes = rules.lanes_around(line, roadmap.radius());
+        let is_same = |lane: &u32| roadmap.lines(Floor::Lane(*lane)).eq(self.lines(from));
+        let is_under = |lane: &u32| {
+            self.lines(from)
+                .any(|line| rules.is_under(Floor::Lane(*lane), along(line, 0.5), roadmap.radius()))
+        };
+        match lanes.iter().any(is_same) {
+            true => lanes.retain(is_same),
+            false => lanes.retain(is_under),
+        }
+        let limits = lanes
+            .into_iter()
+            .filter_map(|lane| roadmap.lane(lane).speed_limit());
+        NonZeroU16::new((limits.reduce(f64::min)? * 1e3 + 1e-6).max(1.0) as u16)
     }
 }
 
@@ -327,16 +351,21 @@ impl Base {
 
     /// The base as its robot hears of it.
     pub(in crate::movement) fn told(&self, rules: &Rules) -> Option<Steps> {
-        let step = |step: &Step| message::Step {
+        let starts = self
+            .start
+            .into_iter()
+            .chain(self.steps.iter().map(|step| step.end));
+        let step = |(from, step): (Position, &Step)| message::Step {
             points: [&step.bends[..], &[step.end.point]].concat(),
             by_lift: step.by_lift,
             leeway: step.leeway,
+            limit: step.speed_limit(from.point, rules),
         };
         Some(Steps {
             tolerance: rules.tolerance.into(),
             start: self.start?.point,
             first: self.first,
-            further: self.steps.iter().map(step).collect(),
+            further: starts.zip(&self.steps).map(step).collect(),
         })
     }
 }

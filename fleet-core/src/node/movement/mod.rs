@@ -140,8 +140,10 @@ impl Parts<'_> {
                 own.confirmed = own.confirmed.max((boot == robot.boot()).then_some(number));
                 own.repeat(cx.now.time);
             }
-            (Message::Report(report), _) => {
+            (Message::Report(mut report), _) => {
                 if let Some(leader) = &mut movement.leader {
+                    let stated = self.register.features(from, report.stamp.boot);
+                    report.reads_limits = stated.map(|stated| stated.has(Features::LANE_LIMITS));
                     leader.receive(from.robot(), report, cx);
                     movement.note(from.robot(), Compliance::Reports(report.stamp.boot), cx);
                 }

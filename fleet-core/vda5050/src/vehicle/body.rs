@@ -47,6 +47,9 @@ impl Body for Vehicle {
         let is_taken = command.give_to(self);
         if let BodyCommand::Drive(to) | BodyCommand::Follow(to) | BodyCommand::Extend(to) = command {
             self.facing = to.place.point().zip(to.heading);
+            if let Command::Drive(drive) = &mut self.command {
+                drive.limits.push_back(to.speed_limit);
+            }
         }
         is_taken
     }
@@ -163,7 +166,7 @@ impl Body for Vehicle {
     }
 
     fn configure(&mut self, parameters: &Parameters) {
-        self.speed_limit = parameters.speed_limit();
+        self.speed_limit = parameters.fleet_speed_limit();
     }
 
     fn notice(&mut self, notice: &Notice) {
