@@ -35,3 +35,28 @@ fn each_kind_of_body_is_slow_only_on_the_slow_lane() {
         assert!((79.0..95.0).contains(&taken), "{bodies}: {taken}");
     }
 }
+
+#[test]
+fn robots_take_turns_in_one_mutex_group_and_not_in_two() {
+    let scenario = "robots = [{ name = 'cart', at = ['p', 'q'], speed = 1 }]
+task = [
+  { robot = 'cart-1', stops = [{ site = 'saw', service = 40 }, 'p'] },
+  { robot = 'cart-2', stops = [{ site = 'mill', service = 40 }, 'q'] },
+]";
+    // Each lane is 10 m long. The groups are those of the two machines, and of the lanes to them.
+    for ([saw, mill, left, right], least) in [
+        (["x", "y", "x", "y"], 59.0),
+        (["x", "x", "", ""], 99.0),
+        (["", "", "x", "x"], 69.0),
+        (["x", "x", "x", "x"], 119.0),
+    ] {
+        let level = format!(
+            "vertices: [[5, 5, {{name: p}}], [7, 5, {{name: q}}], \
+             [11, 13, {{name: saw, mutex: '{saw}'}}], [13, 13, {{name: mill, mutex: '{mill}'}}]], \
+             lanes: [[0, 1, {{is_bidirectional: true}}], [0, 2, {{is_bidirectional: true, mutex: '{left}'}}], \
+             [1, 3, {{is_bidirectional: true, mutex: '{right}'}}]]"
+        );
+        let taken = seconds("mutex", &level, scenario);
+        assert!((least..least + 20.0).contains(&taken), "{level}: {taken}");
+    }
+}

@@ -13,6 +13,8 @@ use crate::track::Track;
 const LEVELS: usize = 200;
 /// The most vertices, lanes and named places.
 const ITEMS: usize = 1_000_000;
+/// The most mutex groups. Traffic control searches the roadmap for each.
+const GROUPS: usize = 10_000;
 /// The most keys that a remark names.
 const KEYS: usize = 40;
 /// The largest coordinate, in metres. UTM coordinates fit.
@@ -32,7 +34,13 @@ pub(crate) struct Layout {
     /// The nodes of the [`Track`], and whether vehicles work at each. The hash does not depend on them.
     #[serde(skip)]
     pub(crate) nodes: BTreeMap<Spot, bool>,
+    /// The mutex groups of Open-RMF, by name. The hash does not depend on them.
+    #[serde(skip)]
+    pub(crate) groups: BTreeMap<String, Group>,
 }
+
+/// The ends of each lane of a mutex group, in order. A vertex of the group is both ends.
+pub(crate) type Group = BTreeSet<[Spot; 2]>;
 
 #[derive(Clone, Default, Debug, Serialize, Deserialize)]
 pub(crate) struct Level {
@@ -233,6 +241,19 @@ impl Draft {
         }
     }
 
+    /// Adds the lane between two vertices, or one vertex, to a mutex group, unless the name is empty.
+    pub(crate) fn group(&mut self, name: &str, ends: [usize; 2]) {
+        if !name.is_empty() {
+            let [a, b] = ends.map(|end| self.layout.vertices[end]);
+            self.layout
+                .groups
+                .entry(name.to_owned())
+                .or_default()
+                .insert([a.min(b), a.max(b)]);
+            self.remark("each mutex group holds one robot at a time, but only under traffic control");
+        }
+    }
+
     pub(crate) fn mark(&mut self, mark: Mark, vertex: usize) {
         self.marks.insert((mark, self.layout.vertices[vertex]));
     }
@@ -339,6 +360,7 @@ impl Layout {
         at_most("lanes", self.lanes.len(), ITEMS)?;
         at_most("named places", self.places.len(), ITEMS)?;
         at_most("graphs or types", self.types.len(), TYPES)?;
+        at_most("mutex groups", self.groups.len(), GROUPS)?;
         let grids = self.levels.iter().filter_map(|level| level.grid.as_ref());
         at_most(
             "cells",
@@ -362,6 +384,7 @@ impl Layout {
             .vertices
             .iter()
             .chain(self.places.iter().map(|place| &place.spot))
+            .chain(self.groups.values().flatten().flatten())
         {
             self.levels
                 .get(spot.level)

@@ -174,7 +174,8 @@ impl SiteMap {
         let limits: Vec<Option<f64>> = layout.lanes.iter().map(|lane| lane.limit).collect();
         let has_users = layout.lanes.iter().any(|lane| lane.users != Limit::default())
             || layout.levels.iter().any(|level| !level.walls.is_empty())
-            || !layout.nodes.is_empty();
+            || !layout.nodes.is_empty()
+            || !layout.groups.is_empty();
         if has_users || limits.iter().any(Option::is_some) {
             bytes.extend(postcard::to_allocvec(&limits).expect("numbers can be written"));
         }
@@ -187,6 +188,9 @@ impl SiteMap {
                 layout.nodes.clone(),
             );
             bytes.extend(postcard::to_allocvec(&users).expect("names and numbers can be written"));
+        }
+        if !layout.groups.is_empty() {
+            bytes.extend(postcard::to_allocvec(&layout.groups).expect("names and numbers can be written"));
         }
         ZlibEncoder::new(&bytes[..], Compression::default())
             .read_to_end(&mut packed)
@@ -210,7 +214,11 @@ impl SiteMap {
                 lane.limit = limit.filter(crate::layout::is_speed);
             }
             if !rest.is_empty() {
-                let (types, users, walls, nodes): Users = postcard::from_bytes(rest).map_err(damaged)?;
+                let ((types, users, walls, nodes), rest): (Users, _) =
+                    postcard::take_from_bytes(rest).map_err(damaged)?;
+                if !rest.is_empty() {
+                    layout.groups = postcard::from_bytes(rest).map_err(damaged)?;
+                }
                 (layout.types, layout.nodes) = (types, nodes);
                 for (lane, users) in layout.lanes.iter_mut().zip(users) {
                     lane.users = users;

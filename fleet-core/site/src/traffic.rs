@@ -156,8 +156,8 @@ impl SiteRules {
         &self.roadmap
     }
 
-    /// Returns other `rules` with the limits that these have from the map: the lanes of each graph or vehicle type, and
-    /// those that are too narrow for large robots. Their roadmap may be [shifted](SiteRoadmap::limits).
+    /// Returns other `rules` with the limits that these have from the map: the lanes of each graph or vehicle type,
+    /// those that are too narrow for large robots, and the mutex groups. Their roadmap may be [shifted](SiteRoadmap::limits).
     ///
     /// # Errors
     /// As [`LaneLimits::apply`](fleet_maps::LaneLimits::apply).

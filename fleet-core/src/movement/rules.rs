@@ -13,6 +13,7 @@ use crate::ability::{Abilities, Ability};
 use crate::invalid::{Invalid, Problem, in_range};
 use crate::ledger::fingerprint;
 use crate::place::{Place, Point};
+use crate::resource::Region;
 use crate::sorted::Sort;
 use crate::task::Task;
 
@@ -50,6 +51,8 @@ pub struct Rules {
     pub(super) typed_lanes: Vec<TypedLanes>,
     /// Lanes with the radius of the largest body that fits them.
     pub(super) narrow_lanes: Vec<(f64, Arc<[u32]>)>,
+    /// The areas of each piece of floor that holds one robot at a time.
+    pub(super) exclusive: Vec<Arc<[Region]>>,
     /// The median length of the lanes, in metres.
     pub(super) usual_lane: f64,
     /// The metres that robots drive on the longest lane.
@@ -135,6 +138,7 @@ impl Rules {
             stations: Arc::from([]),
             typed_lanes: Vec::new(),
             narrow_lanes: Vec::new(),
+            exclusive: Vec::new(),
             defect: None,
         })
     }
@@ -269,6 +273,26 @@ impl Rules {
         Ok(self)
     }
 
+    /// Grants these `areas` together to one robot at a time, as a mutex group of Open-RMF asks. A robot is in them while its
+    /// line comes within the tolerance of one. Unlike a [resource](crate::resource), they need no lease.
+    ///
+    /// # Errors
+    /// If a corner is out of range.
+    pub fn with_floor_for_one(mut self, areas: &[Region]) -> Result<Self, Invalid> {
+        for corner in areas.iter().flat_map(|area| [area.min, area.max]) {
+            Place::Point(corner)
+                .check()
+                .map_err(|invalid| invalid.within("areas"))?;
+        }
+        self.exclusive.push(
+            areas
+                .iter()
+                .map(|area| Region::between(area.min, area.max))
+                .collect(),
+        );
+        Ok(self)
+    }
+
     fn checked(&self, lanes: &[u32]) -> Result<Arc<[u32]>, Invalid> {
         let mut lanes = lanes.to_vec();
         lanes.order();
@@ -344,6 +368,11 @@ impl Rules {
     /// Returns the walls.
     pub const fn walls(&self) -> &Walls {
         &self.walls
+    }
+
+    /// Returns how far a body may be from its line, in metres.
+    pub const fn tolerance(&self) -> f64 {
+        self.tolerance
     }
 
     /// Returns the radius of a body that states none, in metres.

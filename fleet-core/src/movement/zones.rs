@@ -110,6 +110,9 @@ impl Zones {
                 .map(|stop| Region::between(plain.point(*stop), plain.point(*stop)));
             all.push(Zone::new(areas.collect(), AT_LIFT, 1, &plain));
         }
+        for areas in &rules.exclusive {
+            all.push(Zone::new(areas.to_vec(), rules.tolerance, 1, &plain));
+        }
         for resource in resources {
             all.extend(zones_of(resource, rules));
         }

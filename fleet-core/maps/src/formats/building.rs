@@ -13,14 +13,16 @@ use crate::layout::{Draft, Mark, at_most};
 use crate::limit::Limit;
 
 /// Parameters of lanes that are read, or that limit no robot.
-pub(super) const LANE_KEYS: [&str; 4] = [
+pub(super) const LANE_KEYS: [&str; 5] = [
+    "mutex",
     "bidirectional",
     "graph_idx",
     "demo_mock_floor_name",
     "demo_mock_lift_name",
 ];
 /// The same for vertices.
-pub(super) const VERTEX_KEYS: [&str; 12] = [
+pub(super) const VERTEX_KEYS: [&str; 13] = [
+    "mutex",
     "name",
     "lift",
     "lift_cabin",
@@ -37,6 +39,7 @@ pub(super) const VERTEX_KEYS: [&str; 12] = [
 
 /// Marks a vertex as its parameters say. `parameter` returns the value of a key.
 pub(super) fn mark<'a>(vertex: usize, parameter: impl Fn(&'static str) -> Node<'a>, draft: &mut Draft) {
+    draft.group(&parameter("mutex").label(), [vertex; 2]);
     for (key, mark) in [("is_parking_spot", Mark::Parking), ("is_charger", Mark::Charger)] {
         if parameter(key).flag() == Ok(true) {
             draft.mark(mark, vertex);
@@ -109,6 +112,7 @@ fn level(
                 .or_insert_with(|| draft.vertex(level, points[k]))
         });
         draft.pass_over(lane.at(2).other_keys(&LANE_KEYS));
+        draft.group(&lane.at(2).get("mutex").at(1).label(), [from, to]);
         let limit = lane.at(2).get("speed_limit").at(1).number().ok();
         let (first, types) = (draft.layout.lanes.len(), draft.type_named(GRAPH, &graph(lane)));
         draft.limited_lane(from, to, None, limit)?;

@@ -39,9 +39,11 @@ pub(super) fn read(root: &Node<'_>, options: &Options, draft: &mut Draft) -> Res
             draft.pass_over(lane.at(2).other_keys(&[
                 "is_bidirectional",
                 "graph_idx",
+                "mutex",
                 "demo_mock_floor_name",
                 "demo_mock_lift_name",
             ]));
+            draft.group(&lane.at(2).get("mutex").label(), [from, to]);
             let limit = lane.at(2).get("speed_limit").number().ok();
             draft.limited_lane(from, to, None, limit)?;
             if lane.at(2).get("is_bidirectional").flag()? {

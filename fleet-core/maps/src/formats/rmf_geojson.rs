@@ -81,6 +81,7 @@ pub(super) fn read(root: &Node<'_>, options: &Options, draft: &mut Draft) -> Res
                 let vertex = vertices.entry(key(*number, point));
                 *vertex.or_insert_with(|| draft.vertex(level, frame.apply(point)))
             });
+            draft.group(&properties.get("mutex").label(), [from, to]);
             draft.limited_lane(from, to, None, limit)?;
             if both_ways {
                 draft.limited_lane(to, from, None, limit)?;

@@ -21,8 +21,8 @@ enum Owner {
 /// The place of each anchor, by its id.
 type Anchors<'a> = BTreeMap<&'a str, (Owner, Point)>;
 
-/// A lane that is used: the ids of its anchors, whether it leads both ways, the speed limit of each, and its graphs.
-type Lane<'a> = ([&'a str; 2], bool, [Option<f64>; 2], Limit);
+/// A lane that is used: the ids of its anchors, whether it leads both ways, the speed limit of each, its graphs and its mutex group.
+type Lane<'a> = ([&'a str; 2], bool, [Option<f64>; 2], Limit, String);
 
 /// The bit of each graph that is used, by its id.
 type Graphs<'a> = BTreeMap<&'a str, u64>;
@@ -81,10 +81,11 @@ pub(super) fn read(root: &Node<'_>, options: &Options, draft: &mut Draft) -> Res
             _ => lane.get("forward"),
         };
         let limits = [limit(lane.get("forward")), limit(back)];
-        on.into_iter()
-            .for_each(|level| lanes[level].push(([from, to], both_ways, limits, users)));
+        on.into_iter().for_each(|level| {
+            lanes[level].push(([from, to], both_ways, limits, users, group(&lane, &guided)))
+        });
         at_most("lanes", lanes.iter().map(Vec::len).sum(), 500_000)?;
-        draft.pass_over(lane.other_keys(&["anchors", "graphs", "forward", "reverse"]));
+        draft.pass_over(lane.other_keys(&["anchors", "graphs", "forward", "reverse", "mutex"]));
         draft.pass_over(lane.get("forward").other_keys(&[]));
         draft.pass_over(reverse.get("Different").other_keys(&[]));
     }
@@ -92,7 +93,7 @@ pub(super) fn read(root: &Node<'_>, options: &Options, draft: &mut Draft) -> Res
     let mut vertices = BTreeMap::<&str, BTreeMap<&str, usize>>::new();
     for ((id, content), lanes) in levels.iter().zip(lanes).filter(|(_, lanes)| !lanes.is_empty()) {
         let level = level(content, &anchors, draft)?;
-        for (ends, both_ways, limits, users) in lanes {
+        for (ends, both_ways, limits, users, group) in lanes {
             let [from, to] = ends.map(|end| {
                 let vertex = vertices.entry(end).or_default().entry(id);
                 *vertex.or_insert_with(|| draft.vertex(level, anchors[end].1))
@@ -103,6 +104,7 @@ pub(super) fn read(root: &Node<'_>, options: &Options, draft: &mut Draft) -> Res
                 draft.limited_lane(to, from, None, limits[1])?;
             }
             draft.reserve(first, users);
+            draft.group(&group, [from, to]);
         }
     }
     if vertices.is_empty() {
@@ -136,18 +138,27 @@ pub(super) fn read(root: &Node<'_>, options: &Options, draft: &mut Draft) -> Res
                 let marks = marks(&location);
                 for vertex in by_level.values() {
                     draft.name(&name, *vertex, None);
+                    draft.group(&group(&location, &guided), [*vertex; 2]);
                     marks.iter().for_each(|mark| draft.mark(*mark, *vertex));
                 }
             }
             None => drop(aside.insert(name)),
         }
         at_most("named places", draft.layout.places.len(), 500_000)?;
-        draft.pass_over(location.other_keys(&["name", "anchor", "graphs", "tags"]));
+        draft.pass_over(location.other_keys(&["name", "anchor", "graphs", "tags", "mutex"]));
     }
     if let Some(remark) = building::left_out(aside) {
         draft.remark(remark);
     }
     Ok(())
+}
+
+/// The name of the mutex group of a lane or a location, or else its id. It is empty without a group.
+fn group(item: &Node<'_>, guided: &Node<'_>) -> String {
+    let id = item.get("mutex").label();
+    let name = guided.get("mutex_groups").get(&id).get("name").label();
+    // Each lane keeps a copy, so a long name must not fill the memory.
+    format!("{:.256}", if name.is_empty() { id } else { name })
 }
 
 /// What the tags of a location say that it is for.

@@ -171,6 +171,12 @@ fn add_level(table: &Node<'_>, part: Draft, draft: &mut Draft) -> Result<(), Str
             spot: Spot { level, ..place.spot },
             ..place
         }));
+    for (name, group) in part.layout.groups {
+        let moved = group
+            .into_iter()
+            .map(|ends| ends.map(|end| Spot { level, ..end }));
+        layout.groups.entry(name).or_default().extend(moved);
+    }
     let marks = part.marks.into_iter();
     draft
         .marks

@@ -3,20 +3,23 @@
 use std::collections::BTreeMap;
 
 use fleet_core::movement::Rules;
+use fleet_core::resource::Region;
 use fleet_core::{Ability, Invalid, Point};
 
-use super::SiteRoadmap;
 use super::nearest_wall::WallTree;
+use super::{SiteRoadmap, groups};
 use crate::limit::Limit;
 
 /// A wall that is this many metres from a lane keeps no robot off it.
 const FAR: f64 = 10.0;
 
 /// Which robots may take each lane of some [`Rules`]: by their [abilities](crate::SiteMap::abilities), and by their size.
+/// It also has the floor of the mutex groups, each for one robot at a time.
 #[derive(Clone, PartialEq, Debug)]
 pub struct LaneLimits {
     abilities: Vec<Ability>,
     lanes: Vec<Limit>,
+    groups: Vec<Vec<Region>>,
 }
 
 impl SiteRoadmap {
@@ -33,7 +36,7 @@ impl SiteRoadmap {
             .map(|level| (!level.walls.is_empty()).then(|| WallTree::new(level.walls.clone())))
             .collect();
         let spot = |point: Point| network.plane.spot(to_plane(point));
-        let tolerance = roadmap.radius() - rules.body_radius();
+        let tolerance = rules.tolerance();
         for (number, limit) in (0..).zip(&mut lanes) {
             let lane = roadmap.lane(number);
             let [from, to] = [lane.from, lane.to].map(|end| spot(roadmap.point(end)));
@@ -52,7 +55,12 @@ impl SiteRoadmap {
                 ..Limit::default()
             });
         }
+        let place = |spot| {
+            let point = network.plane.point(spot);
+            Point::new(point.x() - (own.x() - its.x()), point.y() - (own.y() - its.y()))
+        };
         LaneLimits {
+            groups: groups::areas(&network.layout, rules, &place),
             abilities: network.layout.types.clone(),
             lanes,
         }
@@ -95,6 +103,9 @@ impl LaneLimits {
             if empty != lanes || loaded != lanes {
                 rules = rules.with_lanes_by_load(ability.clone(), &empty, &loaded)?;
             }
+        }
+        for areas in &self.groups {
+            rules = rules.with_floor_for_one(areas)?;
         }
         let mut narrow = BTreeMap::<u32, Vec<u32>>::new();
         for lane in all() {

@@ -4,6 +4,7 @@ mod cells;
 mod clearance;
 mod facts;
 mod graph;
+mod groups;
 mod limits;
 mod nearest_wall;
 mod roads;

@@ -151,8 +151,11 @@ fn keys_that_may_limit_robots_are_obeyed_or_named() {
             "keys: door_name",
         ),
         (
-            text("tower.building.yaml").replace("graph_idx", "speed_limit: [3, 0], mutex: [1, m], graph_idx"),
-            "keys: mutex",
+            text("tower.building.yaml").replace(
+                "graph_idx",
+                "speed_limit: [3, 0], orientation: [1, forward], graph_idx",
+            ),
+            "keys: orientation",
         ),
         (
             text("roads.json").replacen('{', "{\"units\": \"mm\", ", 1),

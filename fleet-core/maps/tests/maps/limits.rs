@@ -320,3 +320,32 @@ fn a_plant_model_limits_groups_and_sizes() {
     assert_eq!((unset.radius("a", "b"), unset.radius("b", "a")), (None, None));
     assert_eq!(plant(r#"length="NaN" width="-5""#).radius("a", "b"), None);
 }
+
+#[test]
+fn mutex_groups_are_read_from_each_format_and_packed_but_leave_the_hash() {
+    for (name, old, new) in [
+        ("tower.graph.yaml", "&plain {}", "&plain {mutex: m}"),
+        ("tower.building.yaml", "graph_idx", "mutex: [1, m], graph_idx"),
+        (
+            "yard.geojson",
+            "\"speed_limit\"",
+            "\"mutex\": \"m\", \"speed_limit\"",
+        ),
+        (
+            "tower.site.json",
+            "\"anchors\": [4, 3]",
+            "\"mutex\": 30, \"anchors\": [4, 3]",
+        ),
+        ("tower.site.json", "\"anchor\": 4", "\"mutex\": 30, \"anchor\": 4"),
+    ] {
+        let [plain, grouped] =
+            [text(name), text(name).replace(old, new)].map(|file| Limited::of(parse(&file)));
+        assert_noted(&grouped.map, "each mutex group holds one robot");
+        assert_ne!(plain.limits, grouped.limits, "{name}");
+        assert_eq!(plain.map.hash(), grouped.map.hash());
+        assert_eq!(
+            Limited::of(SiteMap::unpack(&grouped.map.pack()).unwrap()).limits,
+            grouped.limits
+        );
+    }
+}
