@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use super::traffic::summary;
+use super::traffic::{simulate, summary};
 use crate::program::folder;
 
 /// The seconds that `scenario` takes on a navigation graph with this `level`.
@@ -58,5 +58,47 @@ task = [
         );
         let taken = seconds("mutex", &level, scenario);
         assert!((least..least + 20.0).contains(&taken), "{level}: {taken}");
+    }
+}
+
+#[test]
+fn a_robot_passes_each_door_that_its_room_fits_and_a_note_names_the_others() {
+    let folder = folder("lanes-door");
+    // Two rooms, with a door of 1.2 m between them.
+    let cell = |k: usize| {
+        if (60..63).contains(&(k % 100)) && !(13..25).contains(&(k / 100)) {
+            0
+        } else {
+            254
+        }
+    };
+    let image: Vec<u8> = b"P5\n100 60\n255\n"
+        .iter()
+        .copied()
+        .chain((0..6000).map(cell))
+        .collect();
+    fs::write(folder.join("rooms.pgm"), image).unwrap();
+    let keys = "image: rooms.pgm\nresolution: 0.1\norigin: [0, 0, 0]\nnegate: 0\noccupied_thresh: 0.65\nfree_thresh: 0.196";
+    fs::write(folder.join("rooms.yaml"), keys).unwrap();
+    let places = "file = 'rooms.yaml'\nplaces = { home = { x = 2, y = 2 }, store = { x = 8, y = 2 } }";
+    fs::write(folder.join("places.toml"), places).unwrap();
+    // With the second robot, the roadmap is made for a smaller one.
+    for (error, other, fits) in [
+        (0.05, "", true),
+        (0.09, "", true),
+        (0.12, "", false),
+        (0.12, "{ at = [{ x = 1, y = 5 }] }", false),
+    ] {
+        let scenario = format!(
+            "map = 'places.toml'\nduration = 60\ntraffic = {{ radius = 0.3, tolerance = 0.1 }}\n\
+             robots = [{{ name = 'cart', at = ['home'], pose_error = {error} }}, {other}]\n\
+             task = [{{ robot = 'cart', stops = ['store'] }}]"
+        );
+        fs::write(folder.join("run.toml"), scenario).unwrap();
+        let ended = simulate(&folder, "run.toml --json");
+        let summary: serde_json::Value = serde_json::from_str(&ended.out).expect("JSON");
+        assert_eq!(summary["tasks"]["done"] == 1, fits, "{error}: {ended:?}");
+        let is_noted = ended.err.contains("(store) are too narrow for robots that need");
+        assert_eq!(is_noted, !fits, "{error}: {ended:?}");
     }
 }

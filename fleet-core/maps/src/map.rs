@@ -78,6 +78,12 @@ impl SiteMap {
         radii.find(|radius| *radius >= 0.01)
     }
 
+    /// Returns whether each level is an occupancy map. Only then do all lanes of the roadmap follow from the robots' size.
+    pub fn is_occupancy(&self) -> bool {
+        let mut levels = self.network().layout.levels.iter();
+        levels.all(|level| level.grid.as_ref().is_some_and(|grid| grid.diagonal))
+    }
+
     /// Like [`open`](Self::open), but takes the content of all files from `files`.
     ///
     /// # Errors

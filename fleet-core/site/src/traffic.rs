@@ -1,6 +1,6 @@
 //! The table `[traffic]` of the settings, and the [`Rules`] that it gives on a map.
 
-use fleet_core::movement::Rules;
+use fleet_core::movement::{Footprint, Rules};
 use fleet_core::{Invalid, Place, Point};
 use fleet_maps::{SiteMap, SiteRoadmap};
 use serde::{Deserialize, Serialize};
@@ -36,6 +36,13 @@ pub struct TrafficTable {
     /// they do if the settings have the table `[vda5050]`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub whole_edges: Option<bool>,
+    /// On an occupancy map, the radius of the robots that the roadmap is made for, if that is more than `radius`. By default it
+    /// is that of the table `[robot]`, unless the settings are those of one robot.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub roadmap_radius: Option<f64>,
+    /// The pose error of those robots. By default it is that of the table `[robot]`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub roadmap_pose_error: Option<f64>,
 }
 
 /// The rules of traffic on the map of a site.
@@ -46,6 +53,10 @@ pub struct SiteRules {
     rules: Rules,
     robots: Option<usize>,
     parking: Vec<String>,
+    /// The rules for `radius` and `tolerance` alone, if the roadmap is made for more.
+    plain: Option<Rules>,
+    /// The robots that are known to work at the site.
+    footprints: Vec<Footprint>,
 }
 
 impl TrafficTable {
@@ -60,10 +71,36 @@ impl TrafficTable {
                 return Err(Wrong::new(key, message));
             }
         }
+        self.footprint()?;
         match self.robots {
             Some(0) => Err(Wrong::new("traffic.robots", "must be 1 or more, but is 0")),
             _ => Ok(()),
         }
+    }
+
+    /// That of the robots for which the roadmap is made.
+    fn footprint(&self) -> Result<Footprint, Wrong> {
+        let wrong = |key, invalid| Wrong::new(key, Wrong::from(invalid).message);
+        let sized = self.roadmap_radius.map_or(Ok(Footprint::new()), |radius| {
+            Footprint::new().with_radius(radius)
+        });
+        let sized = sized.map_err(|invalid: Invalid| wrong("traffic.roadmap_radius", invalid))?;
+        sized
+            .with_pose_error(self.roadmap_pose_error.unwrap_or(0.0))
+            .map_err(|invalid| wrong("traffic.roadmap_pose_error", invalid))
+    }
+
+    /// The radius plus the tolerance, and the radius of the roadmap if that is more.
+    fn rooms(&self, map: &SiteMap) -> Result<(f64, Option<f64>), Wrong> {
+        self.check()?;
+        let (radius, tolerance, usual) = (
+            self.radius_on(map),
+            self.tolerance.unwrap_or(TOLERANCE),
+            self.footprint()?,
+        );
+        let room = readable(usual.radius().unwrap_or(radius) + tolerance + 2.0 * usual.pose_error());
+        let is_wider = map.is_occupancy() && room > readable(radius + tolerance);
+        Ok((radius + tolerance, is_wider.then_some(room)))
     }
 
     /// Returns `radius`, or its default on `map`.
@@ -71,16 +108,19 @@ impl TrafficTable {
         self.radius.or_else(|| map.radius()).unwrap_or(RADIUS)
     }
 
-    /// Derives the roadmap of `map`, for the radius plus the tolerance. On a large map this takes seconds.
+    /// Derives the roadmap of `map`, for the room that the usual robot holds. On a large map this takes seconds.
     ///
     /// # Errors
     /// Names the field that is wrong.
     pub fn roadmap(&self, map: &SiteMap) -> Result<SiteRoadmap, Wrong> {
-        self.check()?;
-        let radius = Some(self.radius_on(map) + self.tolerance.unwrap_or(TOLERANCE));
+        let (plain, wider) = self.rooms(map)?;
+        self.roadmap_for(map, wider.unwrap_or(plain))
+    }
+
+    fn roadmap_for(&self, map: &SiteMap, radius: f64) -> Result<SiteRoadmap, Wrong> {
         let roadmap = match self.whole_edges {
-            Some(true) => map.roadmap_of_whole_edges(radius),
-            _ => map.roadmap(radius),
+            Some(true) => map.roadmap_of_whole_edges(Some(radius)),
+            _ => map.roadmap(Some(radius)),
         };
         roadmap.map_err(|error| Wrong::new("traffic", format_args!("with radius plus tolerance, {error}")))
     }
@@ -93,9 +133,28 @@ impl TrafficTable {
         let (roadmap, tolerance) = (self.roadmap(map)?, self.tolerance.unwrap_or(TOLERANCE));
         let wrong = |invalid| Wrong::from(invalid).within("traffic");
         let walls = map.walls().map_err(|error| Wrong::new("map", error))?;
-        let mut rules = Rules::new(roadmap.roadmap().clone(), tolerance)
-            .map_err(wrong)?
-            .with_walls(walls);
+        let on_floor = |rules: Rules| {
+            let rules = rules.with_walls(walls.clone());
+            match self.reach {
+                Some(reach) => rules.with_reach(reach),
+                None => Ok(rules),
+            }
+        };
+        let new = |roadmap: &SiteRoadmap| {
+            Rules::new(roadmap.roadmap().clone(), tolerance)
+                .and_then(on_floor)
+                .map_err(wrong)
+        };
+        // Witnesses compare the roadmap that each can derive, whatever its build and its table `[robot]`.
+        let (room, wider) = self.rooms(map)?;
+        let plain = wider.map(|_| new(&self.roadmap_for(map, room)?)).transpose()?;
+        let mut rules = match &plain {
+            Some(plain) => plain
+                .widened(roadmap.roadmap().clone())
+                .and_then(on_floor)
+                .map_err(wrong)?,
+            None => new(&roadmap)?,
+        };
         rules = roadmap.limits(&rules).apply(rules).map_err(wrong)?;
         if roadmap.has_whole_edges()
             && let Ok(cut) = map.roadmap(Some(roadmap.roadmap().radius()))
@@ -108,9 +167,6 @@ impl TrafficTable {
         if let Some(ahead) = self.ahead {
             rules = rules.with_ahead(ahead).map_err(wrong)?;
         }
-        if let Some(reach) = self.reach {
-            rules = rules.with_reach(reach).map_err(wrong)?;
-        }
         let (names, parking): (Vec<String>, Vec<Point>) = self.parking_on(map, &rules)?.into_iter().unzip();
         let places = map.stations().map(|(_, point)| point);
         let stations: Vec<Point> = places.filter(|point| !parking.contains(point)).collect();
@@ -121,6 +177,8 @@ impl TrafficTable {
             rules: rules.with_stations(&stations),
             robots: self.robots,
             parking: names,
+            plain,
+            footprints: vec![self.footprint()?],
         })
     }
 
@@ -146,6 +204,22 @@ impl TrafficTable {
 }
 
 impl SiteRules {
+    /// Lets the [`remarks`](Self::remarks) name the places that robots with these `footprints` are too large to reach.
+    #[must_use]
+    pub fn with_footprints(mut self, footprints: &[Footprint]) -> Self {
+        let loaded = |it: &Footprint| it.with_radius(it.loaded_radius()?).ok();
+        self.footprints.extend(
+            footprints
+                .iter()
+                .copied()
+                .chain(footprints.iter().filter_map(loaded)),
+        );
+        let room = |it: &Footprint| self.rules.room_of(*it);
+        self.footprints.sort_by(|a, b| room(a).total_cmp(&room(b)));
+        self.footprints.dedup_by_key(|it| room(it));
+        self
+    }
+
     /// Returns the rules, for [`Node::control_movement`](fleet_core::Node::control_movement).
     pub const fn rules(&self) -> &Rules {
         &self.rules
@@ -206,28 +280,55 @@ impl SiteRules {
         let lacking = places.filter(|(_, point)| self.rules.vertex_for(*point).is_none());
         let lacking: Vec<&str> = lacking.map(|(name, _)| name).collect();
         if !lacking.is_empty() {
-            let more = if lacking.len() > NAMED { ", ..." } else { "" };
             remarks.push(format!(
-                "the roadmap lacks a way to {} of the named places ({}{more}), over open floor or to a vertex within traffic.reach, so tasks cannot stop there: see {check}",
+                "the roadmap lacks a way to {} of the named places ({}), over open floor or to a vertex within traffic.reach, so tasks cannot stop there: see {check}",
                 lacking.len(),
-                lacking[..lacking.len().min(NAMED)].join(", ")
+                some_of(&lacking)
             ));
         }
+        remarks.extend(self.remarks_on_sizes());
         remarks
     }
+
+    /// For each size, the named places that only smaller robots reach.
+    fn remarks_on_sizes(&self) -> impl Iterator<Item = String> {
+        let (names, points): (Vec<&str>, Vec<Point>) = self.map.places().unzip();
+        let plain = self.plain.as_ref().unwrap_or(&self.rules);
+        let mut by_smaller = plain.reached_by(Footprint::new(), &points);
+        self.footprints.iter().filter_map(move |footprint| {
+            let reached = self.rules.reached_by(*footprint, &points);
+            let lost = (0..names.len()).filter(|k| by_smaller[*k] && !reached[*k]);
+            let lost: Vec<&str> = lost.map(|k| names[k]).collect();
+            by_smaller = reached;
+            let room = readable(self.rules.room_of(*footprint).max(self.rules.roadmap().radius()));
+            (!lost.is_empty()).then(|| format!(
+                "the lanes to {} of the named places ({}) are too narrow for robots that need {room} m or more on each side (radius + tolerance + 2 x pose_error): widen the way, or lower one of these",
+                lost.len(), some_of(&lost)
+            ))
+        })
+    }
+}
+
+fn some_of(names: &[&str]) -> String {
+    let more = if names.len() > NAMED { ", ..." } else { "" };
+    format!("{}{more}", names[..names.len().min(NAMED)].join(", "))
 }
 
 /// Returns the radius of the bodies and the tolerance that `rules` are made for, in metres.
 pub fn sizes(rules: &Rules) -> (f64, f64) {
-    let radius = rules.body_radius();
-    (readable(radius), readable(rules.roadmap().radius() - radius))
+    (readable(rules.body_radius()), readable(rules.tolerance()))
 }
 
 /// Says which roadmap `rules` have, in the words that all programs use.
 pub fn describe(rules: &Rules) -> String {
     let (vertices, (radius, tolerance)) = (rules.roadmap().vertex_count(), sizes(rules));
+    let spare = readable(rules.roadmap().radius() - rules.body_radius() - rules.tolerance());
+    let more = match spare > 0.0 {
+        true => format!(", plus {spare} m for their stated size and pose error"),
+        false => String::new(),
+    };
     format!(
-        "the roadmap has {vertices} vertices, for robots with a radius of {radius} m and a tolerance of {tolerance} m"
+        "the roadmap has {vertices} vertices, for robots with a radius of {radius} m and a tolerance of {tolerance} m{more}"
     )
 }
 
@@ -238,8 +339,9 @@ pub(crate) fn readable(metres: f64) -> f64 {
 
 fn off_roadmap(rules: &Rules) -> String {
     format!(
-        "is farther than traffic.reach from all vertices of the roadmap, and no robot gets there over open floor: move it away from walls or onto a lane, or raise traffic.reach. {} draws the vertices",
-        map_check(rules)
+        "is farther than traffic.reach from all vertices of the roadmap, and no robot gets there over open floor: move it away from walls or onto a lane, or raise traffic.reach. {} draws the vertices, for robots that need {} m on each side",
+        map_check(rules),
+        readable(rules.roadmap().radius())
     )
 }
 

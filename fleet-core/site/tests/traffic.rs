@@ -5,6 +5,7 @@ use std::path::Path;
 use fleet_core::Point;
 use fleet_core::movement::Rules;
 use fleet_maps::SiteMap;
+use fleet_site::settings::{Settings, SettingsFile};
 use fleet_site::traffic::{SiteRules, TrafficTable};
 
 fn rules(map: &SiteMap) -> SiteRules {
@@ -45,4 +46,42 @@ fn the_rules_have_the_graphs_of_the_map() {
     let plain = Rules::new(site.rules().roadmap().clone(), 0.25).unwrap();
     assert!(has_graphs(site.rules()) && !has_graphs(&plain));
     assert!(has_graphs(&site.limit(plain).unwrap()));
+}
+
+#[test]
+fn the_roadmap_of_an_occupancy_map_is_made_for_the_stated_room() {
+    let settings = |text: &str| Settings::of(SettingsFile::parse(&format!("traffic.radius = 0.25\n{text}"))?);
+    for (map, text, room) in [
+        ("hall.yaml", "", 0.5),
+        ("hall.yaml", "robot.pose_error = 0.05", 0.6),
+        ("hall.yaml", "traffic.roadmap_pose_error = 0.05", 0.6),
+        (
+            "hall.yaml",
+            "robot.pose_error = 0.05\ntraffic.roadmap_pose_error = 0",
+            0.5,
+        ),
+        ("hall.yaml", "robot.radius = 0.4", 0.65),
+        ("hall.yaml", "robot.radius = 0.1", 0.5),
+        ("hall.yaml", "robot = { id = 'truck', radius = 0.4 }", 0.5),
+        ("tower.site.json", "robot.pose_error = 0.05", 0.5),
+    ] {
+        let site = settings(text)
+            .unwrap()
+            .traffic_rules(Some(&sample(map)))
+            .unwrap()
+            .unwrap();
+        assert_eq!(
+            (site.rules().roadmap().radius(), site.rules().body_radius()),
+            (room, 0.25),
+            "{text}"
+        );
+    }
+    for key in [
+        "traffic.roadmap_radius",
+        "traffic.roadmap_pose_error",
+        "robot.pose_error",
+    ] {
+        let refusal = settings(&format!("{key} = -1")).unwrap_err().to_string();
+        assert!(refusal.starts_with(key), "{refusal}");
+    }
 }

@@ -215,7 +215,7 @@ fn unreachable_stop(place: Place, cause: &Blockage, name: &dyn Fn(Uuid) -> Strin
     let why = match cause {
         Blockage::Closure(closure) => format!("it waits until people open {closure}"),
         Blockage::Robot(robot) => format!("{} stands in the way", name(robot.uuid())),
-        _ => "no lanes lead there".to_string(),
+        _ => "no lanes lead there that are wide enough for the robots, and open to them".to_string(),
     };
     format!("no robot can reach {stop}: {why}")
 }

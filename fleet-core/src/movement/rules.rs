@@ -6,7 +6,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::time::Duration;
 
-use super::footprint::{Size, metres};
+use super::footprint::{Footprint, Size, metres};
 use super::roadmap::{Floor, Line, Roadmap, along, is_on};
 use super::walls::Walls;
 use crate::ability::{Abilities, Ability};
@@ -42,6 +42,8 @@ pub struct Rules {
     pub(super) roadmap: Roadmap,
     pub(super) walls: Walls,
     pub(super) tolerance: f64,
+    /// Of a body that states none.
+    body_radius: f64,
     pub(super) robots: Option<usize>,
     pub(super) ahead: f64,
     pub(super) reach: f64,
@@ -63,6 +65,8 @@ pub struct Rules {
     pub(super) earlier: Option<Arc<Rules>>,
     /// Tells roadmaps apart. A table of format 1 has the same hash.
     pub(super) hash: u64,
+    /// The hash that witnesses compare, if it is that of other rules.
+    agreed: Option<u64>,
     pub(crate) defect: Option<Defect>,
 }
 
@@ -123,6 +127,8 @@ impl Rules {
         Ok(Rules {
             slowest_lane: least_times.fold(0.0, f64::max),
             earlier: None,
+            agreed: None,
+            body_radius: roadmap.radius() - tolerance,
             longest_lane: (0..roadmap.lane_count() as u32).map(driven).fold(0.0, f64::max),
             walls: Walls::new(),
             hash: points
@@ -140,6 +146,36 @@ impl Rules {
             narrow_lanes: Vec::new(),
             exclusive: Vec::new(),
             defect: None,
+        })
+    }
+
+    /// Sets the radius of a body that states none. Use this if the roadmap is made for more than that and the tolerance, as
+    /// for robots with a pose error. Each robot still holds only its own room.
+    ///
+    /// # Errors
+    /// If `metres` is below 0.001, or more than the roadmap is made for.
+    pub fn with_body_radius(mut self, metres: f64) -> Result<Self, Invalid> {
+        self.body_radius = in_range(
+            "radius",
+            metres,
+            0.001,
+            self.roadmap.radius() - self.tolerance + 1e-9,
+        )?;
+        Ok(self)
+    }
+
+    /// Creates rules with the body and the tolerance of these, on a `roadmap` of the same floor for robots that hold more room.
+    /// All else is as in [`new`](Self::new).
+    ///
+    /// Witnesses with either rules work together: both give a robot the same room, and grants depend on no roadmap.
+    ///
+    /// # Errors
+    /// If `roadmap` has a smaller radius, or no lanes.
+    pub fn widened(&self, roadmap: Roadmap) -> Result<Self, Invalid> {
+        Ok(Rules {
+            agreed: self.agreed.or(Some(self.hash)),
+            earlier: Some(Arc::new(self.clone())),
+            ..Rules::new(roadmap, self.tolerance)?.with_body_radius(self.body_radius)?
         })
     }
 
@@ -377,7 +413,7 @@ impl Rules {
 
     /// Returns the radius of a body that states none, in metres.
     pub fn body_radius(&self) -> f64 {
-        self.roadmap.radius() - self.tolerance
+        self.body_radius
     }
 
     /// Returns the vertex from which a robot of the usual size serves `stop`: the nearest from which it can drive straight
@@ -422,10 +458,50 @@ impl Rules {
     /// The micrometres that a robot of this `size` holds around its line. They are rounded down, so that robots which only
     /// touch for the planner do the same in the table.
     pub(super) fn radius_for(&self, size: Size) -> u32 {
-        let beyond = size
-            .radius
-            .map_or(0.0, |radius| metres(radius) - self.body_radius());
-        ((self.roadmap.radius() + beyond + 2.0 * metres(size.pose_error)) * 1e6 + 1e-3) as u32
+        micrometres(
+            size.radius.map_or(self.body_radius, metres) + self.tolerance + 2.0 * metres(size.pose_error),
+        )
+    }
+
+    /// The same for the largest robot that the roadmap is made for.
+    pub(super) fn plain_radius(&self) -> u32 {
+        micrometres(self.roadmap.radius())
+    }
+
+    /// Returns the metres that a robot with this `footprint` holds on each side of its line, without a load or leeway.
+    pub fn room_of(&self, footprint: Footprint) -> f64 {
+        f64::from(self.radius_for(footprint.size)) / 1e6
+    }
+
+    /// Returns for each of `stops` whether a robot with this `footprint` can get there and back, from the largest part of the
+    /// lanes that it fits. Loads, types of robots and resources do not count.
+    pub fn reached_by(&self, footprint: Footprint, stops: &[Point]) -> Vec<bool> {
+        let is_plain = self.radius_for(footprint.size) <= self.plain_radius();
+        let radius = self.room_of(footprint).max(self.roadmap.radius());
+        let fits = |lane: u32| is_plain || !self.is_too_narrow(lane, radius);
+        let parts = self.roadmap.parts(fits);
+        let mut sizes = alloc::vec![0_u32; parts.len()];
+        parts.iter().for_each(|part| sizes[*part as usize] += 1);
+        let main = (0..parts.len() as u32).max_by_key(|part| sizes[*part as usize]);
+        let is_in_main = |vertex: u32| Some(parts[vertex as usize]) == main;
+        let can_leave = |vertex: &u32| is_plain || self.roadmap.lanes_from(*vertex).iter().copied().any(fits);
+        // The leader looks for the vertex of a stop in the same order.
+        let vertex_for = |stop: Point| {
+            let mut anchors = self.vertices_around(stop);
+            anchors.retain(|vertex| self.walls.is_open([stop, self.roadmap.point(*vertex)], radius));
+            let anchor = anchors
+                .into_iter()
+                .min_by_key(|vertex| !is_plain && !is_in_main(*vertex));
+            self.roadmap
+                .vertex_at(stop)
+                .filter(can_leave)
+                .or(anchor)
+                .or_else(|| self.vertex_within_reach(stop))
+        };
+        stops
+            .iter()
+            .map(|stop| vertex_for(*stop).is_some_and(is_in_main))
+            .collect()
     }
 
     /// How far the pose of a robot of this `size` may be from its line.
@@ -450,7 +526,11 @@ impl Rules {
 
     /// What witnesses must agree on, for people to read. The format of the table keeps out those that cannot read it.
     pub(crate) fn summary(&self) -> String {
-        let (radius, tolerance, hash) = (self.body_radius(), self.tolerance, self.hash);
+        let (radius, tolerance, hash) = (
+            self.body_radius(),
+            self.tolerance,
+            self.agreed.unwrap_or(self.hash),
+        );
         format!("radius {radius:.3} m, tolerance {tolerance:.3} m, roadmap {hash:016x}, table 2")
     }
 
@@ -465,6 +545,33 @@ impl Rules {
     }
 }
 
+fn micrometres(metres: f64) -> u32 {
+    (metres * 1e6 + 1e-3) as u32
+}
+
 fn bits(point: Point) -> (u64, u64) {
     (point.x().to_bits(), point.y().to_bits())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::travel::GridMap;
+
+    #[test]
+    fn a_wider_roadmap_changes_neither_the_agreement_nor_any_room() {
+        let roadmap = |radius| Roadmap::of_grid(&GridMap::from_fn(3, 3, |_| true).unwrap(), radius).unwrap();
+        let plain = Rules::new(roadmap(0.2 + 0.1), 0.1).unwrap();
+        let wider = plain.widened(roadmap(0.4)).unwrap();
+        assert_eq!(wider.summary(), plain.summary());
+        let unsure = Footprint::new().with_pose_error(0.05).unwrap();
+        for (footprint, room) in [
+            (Footprint::new(), 0.3),
+            (unsure, 0.4),
+            (unsure.with_radius(0.5).unwrap(), 0.7),
+        ] {
+            assert_eq!([plain.room_of(footprint), wider.room_of(footprint)], [room; 2]);
+        }
+        assert!(plain.widened(roadmap(0.25)).is_err());
+    }
 }

@@ -97,6 +97,7 @@ impl Control {
         let mut parking = table.parking.clone();
         let of_site = site.map(|site| roadmap::rules_of(site, table, radius, tolerance));
         let of_site = of_site.transpose().map_err(refusal)?;
+        let of_site = of_site.map(|rules| rules.with_footprints(&table.footprints));
         let (roadmap, walls, remarks) = match site.zip(of_site.as_ref()) {
             Some((site, rules)) => {
                 if parking.is_empty() {
@@ -135,7 +136,7 @@ impl Control {
                 rules = rules.with_ahead(ahead)?;
             }
             if let Some(of_site) = &of_site {
-                rules = of_site.limit(rules)?;
+                rules = of_site.limit(rules.with_body_radius(of_site.rules().body_radius())?)?;
             }
             Ok(rules.with_parking(&parking)?.with_stations(&stations))
         };

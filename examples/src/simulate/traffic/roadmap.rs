@@ -1,6 +1,6 @@
 //! The roadmap of a scenario's floor. Errors continue the words "traffic control".
 
-use fleet_core::movement::{Flaw, Roadmap, RoadmapBuilder};
+use fleet_core::movement::{Flaw, Footprint, Roadmap, RoadmapBuilder};
 use fleet_core::travel::GridMap;
 use fleet_core::{Invalid, Point};
 use fleet_maps::SiteRoadmap;
@@ -23,6 +23,11 @@ pub(super) fn rules_of(
     (keys.radius, keys.tolerance) = (Some(radius), Some(tolerance));
     (keys.reach, keys.robots) = (table.reach, read.and_then(SiteRules::robots));
     keys.whole_edges = read.map(|rules| rules.roadmap().has_whole_edges());
+    // The roadmap for a larger robot could lack aisles that the smallest one fits.
+    let room = |it: &Footprint| it.radius().unwrap_or(radius) + 2.0 * it.pose_error();
+    if let Some(smallest) = table.footprints.iter().min_by(|a, b| room(a).total_cmp(&room(b))) {
+        (keys.roadmap_radius, keys.roadmap_pose_error) = (smallest.radius(), Some(smallest.pose_error()));
+    }
     keys.rules(site.map()).map_err(|wrong| none(wrong.message))
 }
 

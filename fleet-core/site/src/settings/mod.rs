@@ -21,6 +21,7 @@ use std::time::Duration;
 pub use choices::{Algorithm, BodyKind, Mode, Scheme, Strategy};
 pub use file::{LinkTable, SettingsFile, TlsTable};
 use fleet_core::ledger::LeaseTerms;
+use fleet_core::movement::Footprint;
 use fleet_core::{Config, NodeId, Place, Robot, RobotId};
 use fleet_files::moment::{self, TimeZone};
 use fleet_maps::SiteMap;
@@ -107,6 +108,12 @@ impl Settings {
         if let Some(traffic) = &mut file.traffic {
             traffic.check()?;
             traffic.whole_edges = traffic.whole_edges.or(file.vda5050.map(|_| true));
+            // A wrong value must be refused under the key that has it.
+            file.robot.footprint(Footprint::new())?;
+            // One large robot that is a witness must not close the narrow aisles to all others.
+            let radius_of_all = file.robot.radius.filter(|_| file.robot.id.is_none());
+            traffic.roadmap_radius = traffic.roadmap_radius.or(radius_of_all);
+            traffic.roadmap_pose_error = traffic.roadmap_pose_error.or(file.robot.pose_error);
         }
         let zone = moment::zone(file.zone.as_deref()).map_err(|error| Wrong::new("zone", error))?;
         let assumed = file.link.assumed.filter(|_| file.timing.lease.is_none());
@@ -201,7 +208,9 @@ impl Settings {
                 rules.check_stop(*place).map_err(wrong)?;
             }
         }
-        Ok(Some(rules))
+        Ok(Some(
+            rules.with_footprints(&[self.robot.footprint(Footprint::new())?]),
+        ))
     }
 
     /// Checks that robots can be at the chargers and refuges.
