@@ -171,6 +171,7 @@ impl<'a> Line<'a> {
             Event::RobotOutdated(robot) => {
                 Line::error("the robot lacks the resources of the settings, and gets no tasks").robot(*robot)
             }
+            Event::TaskChanged(task) => Line::debug("people have changed the task").task(*task),
             Event::RobotJoined(robot) => Line::info("the robot has joined").robot(*robot),
             Event::RobotLost(robot) => Line::warn("the robot is lost").robot(*robot),
             Event::Awarded(awarded) => {
