@@ -7,6 +7,7 @@ mod floor;
 mod holdups;
 mod jams;
 mod nodes;
+mod passages;
 mod queues;
 mod room;
 mod stations;

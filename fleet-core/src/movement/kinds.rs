@@ -4,7 +4,6 @@ use alloc::sync::Arc;
 use alloc::vec;
 use alloc::vec::Vec;
 
-use super::footprint::Size;
 use super::planner::{KINDS, Mix};
 use super::roadmap::{Floor, Line, Roadmap, discs_overlap};
 use super::rules::Rules;
@@ -74,7 +73,7 @@ impl Kinds {
 
     /// Whether robots of this build are of the first kind.
     pub(super) fn is_plain(&self, build: &Build) -> bool {
-        build.rights == Rights::default() && build.radius <= self.rules.radius_for(Size::default())
+        build.rights == Rights::default() && build.radius <= self.rules.plain_radius()
     }
 
     /// Whether these are the builds that the kinds were made for.
@@ -85,7 +84,7 @@ impl Kinds {
     /// The kinds for a fleet with these `builds`, beside the plain one. A new size takes as long as the conflicts of a roadmap.
     pub(super) fn with(&self, builds: SortedSet<Build>) -> Self {
         let mut next = Kinds::new(self.rules.clone(), self.zones.clone());
-        let plain = self.rules.radius_for(Size::default());
+        let plain = self.rules.plain_radius();
         for radius in size_classes(
             builds
                 .iter()

@@ -8,6 +8,8 @@
 //!
 //! - The leader keeps a *table* with the room that each robot holds, its *base*: lines with a width. It grants a move only
 //!   if that overlaps the room of no other robot, so a mistake of the planner costs only time.
+//! - The leader plans whole ways in seconds, in a *timetable*, and grants their moves in its order. *Gates* hold robots back
+//!   before stations and passages. The lockstep planner only frees robots that are jammed.
 //! - A majority of the witnesses stores each grant before the robot hears of it. A new leader goes on with that table.
 //! - Grants never expire. Floor is free again when its robot reports that it has left, or a person
 //!   [removes](FloorOrder::Remove) the robot.
@@ -44,7 +46,7 @@ mod zones;
 pub(crate) use division::Division;
 pub(crate) use follower::{Follower, Path, Posture, Way};
 pub use footprint::Footprint;
-pub(crate) use leader::{Leader, Roster, Survey};
+pub(crate) use leader::{Leader, Roster, Stay, Survey};
 pub(crate) use message::{BodyNews, Intent, KIND, Message, Obstruction, SpeedLimit, Trouble};
 pub use order::{Closure, FloorError, FloorOrder};
 pub(crate) use pace::Pace;

@@ -134,10 +134,6 @@ impl Walls {
         })
     }
 
-    pub(super) fn have_open_floor(&self) -> bool {
-        self.0.iter().any(|level| level.has_open_floor)
-    }
-
     fn level(&self, point: Point) -> Option<&Level> {
         self.0.iter().find(|level| level.bounds().contains(point))
     }

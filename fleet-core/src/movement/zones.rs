@@ -178,16 +178,23 @@ impl Zones {
         self.inside.binary_search(&vertex).is_ok()
     }
 
-    /// The lanes that lead into a zone.
-    pub(super) fn entrances(&self) -> Vec<u32> {
-        let lanes = self
-            .inside
-            .iter()
-            .flat_map(|vertex| self.planned.lanes_to(*vertex));
-        let shared = self.all.iter().filter(|zone| zone.is_shared());
-        lanes
-            .chain(shared.flat_map(|zone| &zone.entrances))
-            .copied()
+    /// The numbers of the zones that these `lines` touch, each with whether they begin in it.
+    pub(super) fn on(&self, lines: impl Iterator<Item = Line>) -> Vec<(u32, bool)> {
+        let (mut found, mut start) = (Vec::new(), None);
+        for line in lines {
+            let start = *start.get_or_insert(line[0]);
+            let touched = (0..).zip(&self.all).filter(|(_, zone)| zone.is_touched(line));
+            found.extend(touched.map(|(number, zone)| (number, zone.is_touched([start; 2]))));
+        }
+        found.dedup();
+        found
+    }
+
+    /// The same for all floor of the roadmap that is in a zone.
+    pub(super) fn by_floor(&self) -> SortedMap<Floor, Vec<(u32, bool)>> {
+        let floors = self.all.iter().flat_map(|zone| &zone.floor);
+        floors
+            .map(|floor| (*floor, self.on(self.plain.lines(*floor))))
             .collect()
     }
 

@@ -364,14 +364,10 @@ fn frames_and_the_table_keep_their_recorded_format() {
     let entries: Vec<String> = entries
         .map(|entry| format!("table {}", hex(entry.value())))
         .collect();
+    // A robot that states no footprint gets only the frames of earlier builds.
+    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/formats/floor-run.txt");
     assert_eq!(
-        entries,
-        Vec::from_iter(include_str!("../formats/floor-2.txt").lines())
-    );
-    // A robot that states no footprint is like one of an earlier build.
-    let earlier = include_str!("../formats/floor-1.txt").lines();
-    assert_eq!(
-        frames.0,
-        Vec::from_iter(earlier.filter(|line| line.starts_with("frame")))
+        [entries, frames.0].concat(),
+        Vec::from_iter(std::fs::read_to_string(path).unwrap().lines())
     );
 }

@@ -4,10 +4,9 @@
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 
+use super::distances::ANCHORS;
 use super::grants::{Applicant, Grants, Reason};
-use super::sight::Sight;
 use super::spots::Spots;
-use super::squares::Use;
 use crate::context::Context;
 use crate::movement::roadmap::{Floor, Line, Roadmap, share_of};
 use crate::movement::table::{Base, Position, Step};
@@ -30,39 +29,46 @@ pub(super) struct Entrant<'a, 'b> {
 }
 
 impl Entrant<'_, '_> {
-    fn sight(&self) -> Sight<'_, '_> {
-        Sight {
-            grants: self.grants,
-            spots: self.spots,
-        }
+    /// Whether `line` leads into no closure, and to no spot at which a body could not drive on.
+    fn is_passable(&self, line: Line) -> bool {
+        let kind = self.who.kind;
+        !self.grants.is_closed(line, kind) && !self.spots.are_on(line, self.grants.kinds.radius(kind))
     }
 
-    /// Gives a robot on open floor an anchor, so that it goes on from where it is. A robot that is not heard has none: it
-    /// may stay for long, and must not bar more than its own room. Returns whether the planner sees it elsewhere now.
-    pub(super) fn anchor(&mut self, is_heard: bool) -> bool {
-        let (kinds, Some(mut start)) = (self.grants.kinds, self.base.start) else {
-            return false;
+    /// Gives a robot on open floor an anchor, so that it goes on from where it is. A robot that is not heard needs none.
+    pub(super) fn anchor(&mut self, is_heard: bool) {
+        let (kinds, kind, Some(mut start)) = (self.grants.kinds, self.who.kind, self.base.start) else {
+            return;
         };
-        let (roadmap, before) = (&kinds.rules.roadmap, start.vertex);
-        let is_fit = |vertex: &u32| match start.to_anchor(roadmap) {
-            Some(line) => {
-                is_heard
-                    && self.sight().is_passable(self.who, line)
-                    && !self.grants.meets_standing(self.who, line)
-            }
-            None => kinds.can_leave(self.who.kind, *vertex) || !is_heard,
+        let roadmap = &kinds.rules.roadmap;
+        let suits = |vertex: &u32| {
+            let line = [start.point, roadmap.point(*vertex)];
+            let is_open = || self.is_passable(line) && kinds.rules.walls.is_open(line, kinds.radius(kind));
+            kinds.can_leave(kind, *vertex) && (line[0] == line[1] || is_open())
         };
-        if before.filter(is_fit).is_some() {
-            return false;
+        let is_free = |vertex: &u32| {
+            !self
+                .grants
+                .meets_standing(self.who, [start.point, roadmap.point(*vertex)])
+        };
+        if is_heard
+            && !start
+                .vertex
+                .is_some_and(|vertex| suits(&vertex) && is_free(&vertex))
+        {
+            let anchors: Vec<u32> = kinds
+                .anchors(kind, start.point)
+                .take(ANCHORS)
+                .filter(suits)
+                .collect();
+            start.vertex = anchors
+                .iter()
+                .copied()
+                .find(is_free)
+                .or(anchors.first().copied())
+                .or(start.on_vertex(roadmap));
+            self.base.start = Some(start);
         }
-        let anchored = self.sight().anchored(self.who, start.point, |_| is_heard);
-        start.vertex = anchored
-            .and_then(|anchored| anchored.vertex)
-            .or(start.on_vertex(roadmap));
-        self.base.start = Some(start);
-        self.grants
-            .rest(self.who.robot, start, kinds.radius(self.who.kind));
-        start.vertex != before
     }
 
     /// Grants the robot a way to where the planner can move it, if it needs one and one is free. Returns whether it did.
@@ -73,11 +79,8 @@ impl Entrant<'_, '_> {
         let vertex = start.on_vertex(&kinds.rules.roadmap);
         let has_moved = match vertex {
             Some(vertex) if self.grants.shares_a_zone(self.who.robot, start.point) => self.leave_zone(vertex),
-            _ if start.vertex.is_some()
-                && !self.grants.is_taken(self.who, start, |what| what == Use::Rests) =>
-            {
-                false
-            }
+            None if self.grants.shares_a_zone(self.who.robot, start.point) => self.enter(start.point, cx),
+            _ if start.vertex.is_some() && !self.grants.is_taken(self.who, start) => false,
             Some(vertex) => {
                 self.part_by_lane(vertex)
                     || (kinds.rules.is_open_at(start.point) && self.enter(start.point, cx))
@@ -94,9 +97,7 @@ impl Entrant<'_, '_> {
     fn enter(&mut self, here: Point, cx: &mut Context<'_>) -> bool {
         let (who, kinds) = (self.who, self.grants.kinds);
         let (rules, roadmap) = (&kinds.rules, &kinds.rules.roadmap);
-        let is_free = |grants: &Grants<'_>, vertex: u32| {
-            !grants.is_taken(who, Position::of(vertex, roadmap), |what| what == Use::Rests)
-        };
+        let is_free = |grants: &Grants<'_>, vertex: u32| !grants.is_taken(who, Position::of(vertex, roadmap));
         let tolerance = rules.tolerance_for(who.size);
         let mut lanes = rules.lanes_around([here; 2], tolerance);
         // Only one direction of a road may be for the robot's kind.
@@ -116,10 +117,7 @@ impl Entrant<'_, '_> {
         if let Some(goal) = self.towards {
             near.order_by_key(|vertex| {
                 let line = [here, roadmap.point(*vertex)];
-                (
-                    !self.sight().is_passable(who, line),
-                    share_of([here, goal], line[1]) < 0.0,
-                )
+                (!self.is_passable(line), share_of([here, goal], line[1]) < 0.0)
             });
         }
         near.into_iter().any(|vertex| {
@@ -145,7 +143,7 @@ impl Entrant<'_, '_> {
                 && !roadmap
                     .lines(Floor::Lane(lane))
                     .any(|line| self.grants.is_closed(line, who.kind))
-                && !self.grants.is_taken(who, step.end, |what| what == Use::Rests)
+                && !self.grants.is_taken(who, step.end)
                 && self.grants.grant(who, self.base, step, Reason::Parting)
         })
     }

@@ -9,7 +9,7 @@ use crate::ids::RobotId;
 use crate::movement::footprint::{Size, metres};
 use crate::movement::kinds::Kinds;
 use crate::movement::order::Closure;
-use crate::movement::roadmap::{Floor, Line, distance, distance_to, share_of};
+use crate::movement::roadmap::{Line, distance, distance_to, share_of};
 use crate::movement::table::{Base, Position, Step, Table};
 use crate::place::Point;
 use crate::planted::{self, Bug};
@@ -18,8 +18,6 @@ use crate::sorted::{SortedMap, SortedSet};
 /// Why a robot asks for a step.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Reason {
-    /// The planner has the move in the step with this number. Conflicting moves of earlier steps go first.
-    Planned(u64),
     /// The robot may drive it at once.
     Free,
     /// As `Free`, but the step may also lead away from robots that stand too near.
@@ -34,7 +32,7 @@ pub(super) struct Applicant {
     pub(super) robot: RobotId,
     pub(super) kind: u8,
     /// The metres that it wants beside its line.
-    leeway: f64,
+    pub(super) leeway: f64,
     pub(super) size: Size,
 }
 
@@ -45,8 +43,8 @@ pub(super) struct Grants<'a> {
     squares: Squares,
     /// The robots that state a pose error.
     sizes: SortedMap<RobotId, Size>,
-    /// The lines by which robots count as in a zone, now or in a step of the planner. Empty without zones.
-    counted: Vec<(RobotId, Line, Option<u64>)>,
+    /// The lines by which robots count as in a zone. Empty without zones.
+    counted: Vec<(RobotId, Line)>,
 }
 
 impl Applicant {
@@ -85,42 +83,26 @@ impl<'a> Grants<'a> {
                 grants.squares.add(robot, Capsule { line, radius }, Use::Rests);
             }
             let counted = base.counted_lines().take_while(|_| has_zones);
-            grants.counted.extend(counted.map(|line| (robot, line, None)));
+            grants.counted.extend(counted.map(|line| (robot, line)));
             let tracked = robots.get(&robot);
             let radius = tracked.map_or(base.radius(), |tracked| tracked.planned_radius(base, kinds));
             base.tip()
                 .into_iter()
                 .for_each(|tip| grants.rest(robot, tip, radius));
-            for &(step, lane) in tracked.into_iter().flat_map(|tracked| &tracked.horizon) {
-                for line in rules.roadmap.lines(Floor::Lane(lane)) {
-                    grants
-                        .squares
-                        .add(robot, Capsule { line, radius }, Use::Planned(step));
-                    grants
-                        .counted
-                        .extend(has_zones.then_some((robot, line, Some(step))));
-                }
-            }
         }
         grants
     }
 
     /// Notes that `robot`, which is planned with this `radius`, will stand at `position`.
     pub(super) fn rest(&mut self, robot: RobotId, position: Position, radius: f64) {
-        self.squares
-            .add(robot, self.resting(position, radius), Use::Rests);
-    }
-
-    /// Notes that no robot but `robot` should come to stand in `room`.
-    pub(super) fn keep_for(&mut self, robot: RobotId, room: Capsule) {
-        self.squares.add(robot, room, Use::Rests);
-    }
-
-    fn resting(&self, position: Position, radius: f64) -> Capsule {
-        let line = position
-            .to_anchor(&self.kinds.rules.roadmap)
-            .unwrap_or([position.point; 2]);
-        Capsule { line, radius }
+        self.squares.add(
+            robot,
+            Capsule {
+                line: [position.point; 2],
+                radius,
+            },
+            Use::Rests,
+        );
     }
 
     /// The marks of other robots that overlap `capsule`.
@@ -129,10 +111,13 @@ impl<'a> Grants<'a> {
         near.filter(move |mark| mark.robot != robot && mark.capsule.overlaps(&capsule))
     }
 
-    /// Whether the planner has or will have another robot too near to `position`, by a use that `counts`.
-    pub(super) fn is_taken(&self, who: Applicant, position: Position, counts: impl Fn(Use) -> bool) -> bool {
-        let capsule = self.resting(position, self.kinds.radius(who.kind));
-        self.met(who.robot, capsule).any(|mark| counts(mark.what))
+    /// Whether the base of another robot ends too near to `position`.
+    pub(super) fn is_taken(&self, who: Applicant, position: Position) -> bool {
+        let capsule = Capsule {
+            line: [position.point; 2],
+            radius: self.kinds.radius(who.kind),
+        };
+        self.met(who.robot, capsule).any(|mark| mark.what == Use::Rests)
     }
 
     /// Whether a robot that stands is in the way on `line`.
@@ -146,9 +131,7 @@ impl<'a> Grants<'a> {
     pub(super) fn shares_a_zone(&self, robot: RobotId, point: Point) -> bool {
         let mut zones = self.kinds.zones.all.iter();
         zones.any(|zone| {
-            let is_other = |(other, line, step): &(RobotId, Line, Option<u64>)| {
-                *other != robot && step.is_none() && zone.is_touched(*line)
-            };
+            let is_other = |(other, line): &(RobotId, Line)| *other != robot && zone.is_touched(*line);
             !zone.is_shared() && zone.is_touched([point; 2]) && self.counted.iter().any(is_other)
         })
     }
@@ -184,7 +167,6 @@ impl<'a> Grants<'a> {
                     || (may_part && self.parts(who, Capsule { line, radius }, mark))
             };
             self.met(who.robot, Capsule { line, radius }).all(is_harmless)
-                && self.is_in_turn(line, who.kind, reason)
         };
         !step
             .lane
@@ -209,38 +191,17 @@ impl<'a> Grants<'a> {
             && line[0].distance(there) >= radius + other.capsule.radius - tolerances[0] - tolerances[1]
     }
 
-    /// Whether no move of an earlier step of the planner still waits for floor that `line` would take.
-    pub(super) fn is_in_turn(&self, line: Line, kind: u8, reason: Reason) -> bool {
-        let Reason::Planned(own) = reason else { return true };
-        let capsule = Capsule {
-            line,
-            radius: self.kinds.radius(kind),
-        };
-        let is_earlier = |mark: &&Mark| matches!(mark.what, Use::Planned(step) if step < own);
-        !self
-            .squares
-            .near(capsule)
-            .filter(is_earlier)
-            .any(|mark| mark.capsule.overlaps(&capsule))
-    }
-
     /// Whether the robot that sets out `from` a point may enter each zone on these `lines`, and that has room for it.
     fn zones_admit(&self, who: Applicant, from: Point, lines: &[Line], reason: Reason) -> bool {
         let zones = self.kinds.zones.all.iter().enumerate();
         let mut touched = zones.filter(|(_, zone)| lines.iter().any(|line| zone.is_touched(*line)));
         touched.all(|(k, zone)| {
-            let (mut holders, mut is_wanted_earlier) = (SortedSet::new(), false);
-            for (robot, _, step) in self.counted.iter().filter(|(_, line, _)| zone.is_touched(*line)) {
-                match (step, reason) {
-                    (None, _) => _ = holders.insert(*robot),
-                    (Some(step), Reason::Planned(own)) => is_wanted_earlier |= *step < own,
-                    _ => {}
-                }
-            }
+            let inside = self.counted.iter().filter(|(_, line)| zone.is_touched(*line));
+            let mut holders: SortedSet<RobotId> = inside.map(|(robot, _)| *robot).collect();
             let is_inside = holders.remove(&who.robot);
             let has_room = match zone.is_shared() {
                 true => is_inside || holders.len() < zone.capacity,
-                false => holders.is_empty() && !is_wanted_earlier,
+                false => holders.is_empty(),
             };
             // People may have put a robot where it must not be. It must get out.
             let may_enter = is_inside || zone.is_touched([from; 2]) || self.kinds.may_enter(who.kind, k);
@@ -305,8 +266,7 @@ impl<'a> Grants<'a> {
         }
         if !self.kinds.zones.all.is_empty() {
             let lines = counted_lines(base, from, step);
-            self.counted
-                .extend(lines.into_iter().map(|line| (robot, line, None)));
+            self.counted.extend(lines.into_iter().map(|line| (robot, line)));
         }
     }
 

@@ -1,29 +1,34 @@
 //! A witness's part in traffic control: while it leads, it plans, grants and stores.
 
-mod admission;
-mod bars;
-mod busy;
-mod clearing;
-mod corners;
+mod booking;
+mod dispatcher;
+mod distances;
 mod entry;
+mod gait;
+mod gates;
 mod grants;
-mod headway;
-mod horizon;
 mod intruders;
+mod jams;
+mod layout;
+mod legs;
+mod marks;
+mod obstacles;
 mod parking;
 mod planning;
-mod queues;
 mod robots;
+mod roster;
 mod rounds;
-mod seen;
-mod shortcuts;
-mod sight;
+mod router;
+mod search;
 mod spots;
 mod squares;
-mod stretch;
 mod survey;
 mod term;
+mod timetable;
+mod trip;
 mod waits;
+mod watch;
+mod ways;
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -31,12 +36,11 @@ use core::hash::{Hash, Hasher};
 use core::iter;
 use core::time::Duration;
 
-use self::corners::Driven;
-use self::horizon::Horizon;
+use self::dispatcher::Dispatcher;
 use self::intruders::{Bodies, Intruders};
 use self::planning::Planning;
-pub(crate) use self::planning::Roster;
-use self::robots::{Robots, Tracked};
+use self::robots::{Hindrance, Robots, Tracked};
+pub(crate) use self::roster::{Roster, Stay};
 use self::spots::Spots;
 pub(crate) use self::survey::Survey;
 use self::survey::Surveyor;
@@ -58,9 +62,12 @@ use crate::ids::{NodeId, RobotId};
 use crate::invalid::Invalid;
 use crate::place::{Place, Point};
 use crate::resource::Resource;
+use crate::sorted::SortedMap;
 use crate::store::Store;
 use crate::time::Time;
 
+/// The leader plans this often, and soon after a robot has a new goal.
+const PERIOD: Duration = Duration::from_secs(1);
 /// A view tells of waits from this length on.
 const SHOWN: Duration = Duration::from_secs(3);
 /// A robot that has come no nearer for this long is not on a way around its spots.
@@ -70,15 +77,15 @@ const CUT_OFF: usize = 4;
 
 #[derive(Clone, Debug)]
 pub(crate) struct Leader {
-    /// As the application gave them. Those of the horizon have the zones too.
+    /// As the application gave them. Those of the dispatcher have the zones too.
     rules: Rules,
     /// The stations and the parking places beside those of the rules.
     places: [Vec<Point>; 2],
-    horizon: Horizon,
+    dispatcher: Dispatcher,
     surveyor: Surveyor,
     state: State,
-    /// How often planned moves have waited for each other in a circle, and were dropped.
-    pub(crate) circles: u64,
+    /// For each vertex, how long robots with a goal have waited there.
+    lost: SortedMap<u32, Duration>,
 }
 
 /// All that a grant depends on. The planner only proposes, so two leaders with the same state count as equal.
@@ -93,8 +100,7 @@ struct State {
     /// Counts the robots without a way that were looked at, so that each gets its turn.
     looked_at: usize,
     next_plan: Time,
-    /// Whether the planner had nothing to do in its last step.
-    rests: bool,
+    last_plan: Time,
     next_round: Time,
     /// Whether floor was freed or moves were planned since the last round of grants.
     may_grant: bool,
@@ -117,12 +123,12 @@ impl Hash for Leader {
 impl Leader {
     pub(crate) fn new(rules: Rules, resources: &[Resource]) -> Result<Self, Invalid> {
         Ok(Leader {
-            horizon: Horizon::new(plain_kinds(&rules, resources)?, None)?,
+            dispatcher: Dispatcher::new(plain_kinds(&rules, resources)?),
             surveyor: Surveyor::default(),
             rules,
             places: Default::default(),
             state: State::default(),
-            circles: 0,
+            lost: SortedMap::new(),
         })
     }
 
@@ -134,11 +140,10 @@ impl Leader {
     /// Plans and grants with these `resources` from now on. What is granted stays.
     pub(crate) fn set_resources(&mut self, resources: &[Resource]) -> Result<(), Invalid> {
         let rules = self.rules.clone().with_more_places(&self.places);
-        self.horizon = Horizon::new(plain_kinds(&rules, resources)?, Some(&self.horizon))?;
+        self.dispatcher = Dispatcher::new(plain_kinds(&rules, resources)?);
         for tracked in self.state.robots.values_mut() {
-            (tracked.kind, tracked.parking) = (Some(0), None);
-            tracked.horizon.clear();
-            tracked.find_stop(tracked.intent(), &self.horizon.kinds);
+            tracked.kind = Some(0);
+            tracked.find_stop(tracked.intent(), self.dispatcher.kinds());
         }
         Ok(())
     }
@@ -182,12 +187,7 @@ impl Leader {
         // The claim comes first, because a report can tell both the end of one trip and the goal of the next.
         state.robots.entry(robot).or_insert(Tracked::new(now));
         if let Some(claim) = report.claim {
-            let driven = state.take_claim((robot, report.size), claim, &self.horizon, now);
-            if let Some(driven) = driven {
-                self.horizon
-                    .corners
-                    .note(robot, &driven, &rules.roadmap, rules.usual_lane);
-            }
+            state.take_claim((robot, report.size), claim, &self.dispatcher, now);
         }
         let Some((term, tracked)) = state.term.as_mut().zip(state.robots.get_mut(&robot)) else {
             return;
@@ -196,9 +196,8 @@ impl Leader {
         if let Some((taken, free)) = tracked.end_trip(vertex, rules, cx) {
             state.pace.note(taken, free);
         }
-        if tracked.receive(report, vertex, &self.horizon.kinds, cx) && core::mem::take(&mut state.rests) {
-            state.next_plan = now;
-        }
+        let has_new_goal = tracked.receive(report, vertex, self.dispatcher.kinds(), cx)
+            && matches!(report.intent, Intent::Goal(_));
         term.answer(robot, tracked, state.pace.told, rules, cx);
         if tracked
             .report
@@ -206,7 +205,9 @@ impl Leader {
         {
             term.has_changes = true;
             state.intruders.note_news();
-            horizon::drop_all(&mut state.robots);
+            state.plan_soon(now);
+        } else if has_new_goal {
+            state.plan_soon(now);
         }
     }
 
@@ -249,6 +250,7 @@ impl Leader {
         let Some(me) = me else {
             if state.term.is_some() {
                 *state = State::default();
+                self.dispatcher.clear();
             }
             return;
         };
@@ -257,10 +259,10 @@ impl Leader {
             .as_mut()
             .is_some_and(|term| term.follow(store, &state.robots, rules, cx))
         {
-            horizon::drop_all(&mut state.robots);
+            self.dispatcher.clear();
             state.term = Some(Term::begin(me, store, &mut state.robots, rules, cx));
             // The robots' reports must come first, or the planner takes all of them for obstacles.
-            (state.next_plan, state.rests) = (now + cx.config.retry, false);
+            (state.next_plan, state.last_plan) = (now + cx.config.retry, now + cx.config.retry);
             state.intruders.note_news();
         }
         if let Some(term) = &state.term {
@@ -278,26 +280,21 @@ impl Leader {
             return;
         };
         if state.may_grant || term.has_changes {
-            state.next_round = now + ROUND;
-            state.may_grant = rounds::grant_moves(
-                &mut term.draft,
-                &mut state.robots,
-                &self.horizon.kinds,
-                &state.spots,
-            );
-            term.has_changes |= state.may_grant;
-            if !state.may_grant && state.waits_in_a_circle() {
-                self.circles += 1;
-                horizon::drop_all(&mut state.robots);
+            state.may_grant = false;
+            term.has_changes |= term.draft.is_started()
+                && rounds::grant_moves(&mut term.draft, &mut state.robots, &mut self.dispatcher, cx);
+            if term.has_changes {
+                state.next_round = now + ROUND;
             }
-            state.term.iter_mut().for_each(|term| term.write(store, cx));
+            term.write(store, cx);
         }
     }
 
     fn plan(&mut self, roster: &Roster<'_>, cx: &mut Context<'_>) {
         let (state, rules, now) = (&mut self.state, &self.rules, cx.now.time);
         let Some(term) = &mut state.term else { return };
-        state.next_plan = now + Horizon::period(&state.robots, rules);
+        let passed = now.since(state.last_plan);
+        (state.last_plan, state.next_plan) = (now, now + PERIOD);
         let table = &mut term.draft;
         if !table.is_started() {
             if !table.is_complete(rules) {
@@ -309,14 +306,32 @@ impl Leader {
         let mut planning = Planning {
             table,
             robots: &mut state.robots,
-            horizon: &mut self.horizon,
+            dispatcher: &mut self.dispatcher,
             spots: &state.spots,
             has_granted: false,
         };
-        state.rests = !planning.step(roster, cx);
-        term.has_changes |= planning.has_granted;
-        state.may_grant = state.robots.values().any(|robot| !robot.horizon.is_empty());
-        state.let_through(self.horizon.closures(), rules, now);
+        if planning.step(roster, cx) {
+            state.next_plan = now + 2 * ROUND;
+        }
+        (term.has_changes, state.may_grant) = (term.has_changes || planning.has_granted, true);
+        for (robot, base) in term.draft.holders().filter(|(_, base)| base.steps.is_empty()) {
+            let tracked = state
+                .robots
+                .get(&robot)
+                .filter(|tracked| tracked.wants_to_drive(base, now, cx.config));
+            if let Some((vertex, goal)) = base.vertex().zip(tracked.and_then(|tracked| tracked.goal))
+                && vertex != goal
+            {
+                *self.lost.entry(vertex).or_default() += passed;
+            }
+        }
+        state.let_through(&self.dispatcher.router.obstacles.closed(), rules, now);
+    }
+
+    /// How often planned moves have waited for each other in a circle, and were dropped.
+    #[cfg(feature = "sim")]
+    pub(crate) const fn circles(&self) -> u64 {
+        self.dispatcher.circles
     }
 
     /// `is_halted` tells whether a robot has confirmed a halt.
@@ -362,7 +377,8 @@ impl Leader {
             }
         }
         term.has_changes = true;
-        horizon::drop_all(robots);
+        // No round of grants may come before the planner knows of a closure.
+        self.state.next_plan = cx.now.time;
         Ok(())
     }
 
@@ -384,7 +400,7 @@ impl Leader {
     ) -> Option<Survey> {
         let mut surveyor = core::mem::take(&mut self.surveyor);
         let scene = self.scene(cx.now.time, cx.config);
-        let survey = scene.and_then(|scene| surveyor.survey(&scene, &self.horizon, condition));
+        let survey = scene.and_then(|scene| surveyor.survey(&scene, &self.dispatcher, condition));
         self.surveyor = surveyor;
         survey
     }
@@ -418,7 +434,7 @@ impl Leader {
                 wait: scene.as_ref().and_then(|scene| scene.wait(robot, SHOWN)),
             })
         };
-        let lost = self.horizon.lost.iter();
+        let lost = self.lost.iter();
         FloorView {
             is_started: table.is_started(),
             expected: table.expected(rules),
@@ -435,7 +451,7 @@ impl Leader {
         Some(Scene {
             table: &self.state.term.as_ref()?.draft,
             robots: &self.state.robots,
-            kinds: &self.horizon.kinds,
+            kinds: self.dispatcher.kinds(),
             config,
             now,
         })
@@ -450,34 +466,36 @@ fn plain_kinds(rules: &Rules, resources: &[Resource]) -> Result<Kinds, Invalid> 
 }
 
 impl State {
-    /// Frees what the robot has left, or takes its new claim for room of this `size`. Returns the lane that the robot has
-    /// driven, if it reports just one.
+    /// Robots that get their goals together are planned together.
+    fn plan_soon(&mut self, now: Time) {
+        self.next_plan = self.next_plan.min(now.max(self.last_plan) + ROUND);
+    }
+
+    /// Frees what the robot has left, or takes its new claim for room of this `size`.
     fn take_claim(
         &mut self,
         (robot, size): (RobotId, Size),
         claim: Claim,
-        horizon: &Horizon,
+        dispatcher: &Dispatcher,
         now: Time,
-    ) -> Option<Driven> {
-        let (rules, closed) = (&horizon.kinds.rules, horizon.closures());
-        let (term, tracked) = self.term.as_mut().zip(self.robots.get_mut(&robot))?;
-        let mut driven = None;
+    ) {
+        let (rules, zones) = (&dispatcher.kinds().rules, &dispatcher.kinds().zones);
+        let Some((term, tracked)) = self.term.as_mut().zip(self.robots.get_mut(&robot)) else {
+            return;
+        };
         let known = term.draft.claim_of(robot);
         term.note_loss(&claim);
         if term.has_gone_back(robot, &claim) {
-            term.start_anew();
-            horizon::drop_all(&mut self.robots);
-            return None;
+            return term.start_anew();
         }
         let is_next = claim.id.table == known.table && claim.id.number == known.number.wrapping_add(1);
         if is_next {
             let base = term.draft.bases.entry(robot).or_default();
-            let keeps_to_lanes =
-                !rules.is_open_at(claim.at) || horizon.kinds.zones.are_touched([claim.at; 2]);
+            let keeps_to_lanes = !rules.is_open_at(claim.at) || zones.are_touched([claim.at; 2]);
             *base = base.claimed(claim.id, (claim.at, size), keeps_to_lanes, rules);
-            tracked.course = None;
             if let Some((_, goal)) = tracked.obstruction {
-                self.spots.turn_back(base, claim.at, goal, closed, rules);
+                self.spots
+                    .turn_back(base, claim.at, goal, &dispatcher.router.obstacles.closed(), rules);
             }
             // The rest of its lane may be what it has stopped for.
             let is_barred = !base.steps.is_empty()
@@ -487,25 +505,19 @@ impl State {
             }
             self.intruders.note_news();
         } else {
-            let base = term.draft.bases.get_mut(&robot).filter(|_| claim.id == known)?;
-            let (first, lane) = (base.first, base.steps.first().and_then(|step| step.lane));
+            let Some(base) = term.draft.bases.get_mut(&robot).filter(|_| claim.id == known) else {
+                return;
+            };
             let delay = tracked.delay(base, rules, now);
             if !base.advance(claim.reached) {
-                return None;
+                return;
             }
             tracked.learn_slack(delay);
-            driven = lane.filter(|_| base.first == first + 1).map(|lane| Driven {
-                lane,
-                next: base.steps.first().and_then(|step| step.lane),
-                taken: now.since(tracked.set_out),
-                speed: tracked.speed(),
-            });
         }
         (tracked.set_out, term.has_changes, self.may_grant) = (now, true, true);
         if is_next {
-            horizon::drop_all(&mut self.robots);
+            self.plan_soon(now);
         }
-        driven
     }
 
     /// Lets robots try spots again around which they have no way.
@@ -513,9 +525,27 @@ impl State {
         let Some(term) = self.term.as_ref().filter(|_| !self.spots.lanes().is_empty()) else {
             return;
         };
+        for (robot, tracked) in self
+            .robots
+            .iter()
+            .filter(|(_, tracked)| tracked.hindrance == Some(Hindrance::NoWay))
+        {
+            tracked
+                .stop
+                .into_iter()
+                .for_each(|stop| self.spots.let_to_stop(*robot, stop.point, rules, now));
+        }
         let trip = |(robot, tracked): (&RobotId, &Tracked)| {
             let start = term.draft.bases.get(robot)?.end()?;
-            Some((*robot, [start, tracked.goal.filter(|_| tracked.is_cut_off)?]))
+            Some((
+                *robot,
+                [
+                    start,
+                    tracked
+                        .goal
+                        .filter(|_| tracked.hindrance == Some(Hindrance::CutOff))?,
+                ],
+            ))
         };
         let trips: Vec<(RobotId, [u32; 2])> = self.robots.iter().filter_map(trip).collect();
         for _ in 0..trips.len().min(CUT_OFF) {
@@ -523,16 +553,5 @@ impl State {
             let (robot, trip) = trips[self.looked_at % trips.len()];
             self.spots.let_through(robot, trip, closed, &rules.roadmap, now);
         }
-    }
-
-    /// After a round without a grant: whether moves are planned, and no robot drives that could free floor for them.
-    fn waits_in_a_circle(&self) -> bool {
-        let stands = |term: &Term| {
-            term.draft
-                .bases
-                .values()
-                .all(|base| base.steps.is_empty() || base.is_docked())
-        };
-        self.robots.values().any(|robot| !robot.horizon.is_empty()) && self.term.as_ref().is_some_and(stands)
     }
 }

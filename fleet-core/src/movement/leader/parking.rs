@@ -1,10 +1,16 @@
 //! Where idle robots go.
 
 use alloc::collections::VecDeque;
+use alloc::vec::Vec;
 use core::time::Duration;
 
-use crate::movement::kinds::Kinds;
+use super::robots::Robots;
+use super::router::Router;
+use super::trip::{Errand, State, Trip};
+use crate::movement::message::Intent;
+use crate::movement::table::Position;
 use crate::sorted::SortedSet;
+use crate::time::Time;
 
 /// A robot often gets its next task at once. So it sets out for a parking place only after this time.
 const LINGER: Duration = Duration::from_secs(5);
@@ -12,18 +18,78 @@ const LINGER: Duration = Duration::from_secs(5);
 /// Idle robots stay this many median lane lengths away from robots that people have put into one zone, so that those can come out.
 const FROM_A_CROWD: f64 = 3.0;
 
-/// What the choice of a place depends on, beside the rules.
-pub(super) struct Places<'a> {
-    /// For each vertex, how many a robot on it can still drive around on. No way leads back from one with fewer.
-    pub(super) room: &'a [u32],
-    /// The vertices of robots that share a zone with another.
-    pub(super) crowded: &'a [u32],
+/// Gives an errand to each idle robot that should not stay where it is.
+pub(super) fn send_idle_robots(router: &mut Router, robots: &Robots, now: Time) {
+    let (kinds, layout) = (router.kinds.clone(), router.layout.clone());
+    if kinds.rules.parking.is_empty() && kinds.rules.stations.is_empty() {
+        return;
+    }
+    let mut taken: SortedSet<u32> = router
+        .timetable
+        .all()
+        .filter_map(|(_, booking)| booking.end()?.vertex)
+        .collect();
+    taken.extend(router.trips.iter().filter_map(|trip| trip.errand?.stop.vertex));
+    // A robot that parked where another wants to work would only be sent out again.
+    let wanted: SortedSet<_> = router
+        .trips
+        .iter()
+        .filter_map(Trip::stop)
+        .filter_map(|stop| Some(layout[stop.vertex?].gate))
+        .collect();
+    taken.extend(
+        kinds
+            .rules
+            .parking
+            .iter()
+            .filter(|vertex| wanted.contains(&layout[**vertex].gate)),
+    );
+    let (tips, mut hubs) = (
+        router
+            .trips
+            .iter()
+            .filter_map(|trip| trip.tip.on_vertex(&kinds.rules.roadmap)),
+        SortedSet::new(),
+    );
+    let crowded: Vec<u32> = tips
+        .filter(|tip| kinds.zones.contain(*tip) && !hubs.insert(kinds.zones.hub(*tip)))
+        .collect();
+    for slot in 0..router.trips.len() {
+        let (trip, is_at_rest) = (&mut router.trips[slot], router.timetable[slot].moves.len() == 1);
+        if is_at_rest && matches!(trip.state, State::Travelling(_)) && trip.stop().is_none() {
+            (trip.state, trip.errand) = (State::Idle, None);
+        }
+        let has_paused = is_at_rest && router.now >= trip.searched + LINGER.as_secs_f64();
+        let is_free =
+            trip.errand.is_none() && trip.can_drive && (has_paused || trip.state == State::Unrouted(0));
+        let idle = robots
+            .get(&trip.robot)
+            .filter(|tracked| is_free && tracked.intent() == Intent::Idle);
+        let Some((tracked, here)) = idle.zip(trip.tip.vertex) else {
+            continue;
+        };
+        if let Some(place) = choose(
+            (router, tracked.kind.unwrap_or(0)),
+            &crowded,
+            here,
+            now.since(tracked.since),
+            &taken,
+        ) {
+            taken.insert(place);
+            let errand = Errand {
+                stop: Position::of(place, &kinds.rules.roadmap),
+                work: None,
+            };
+            router.trips[slot].begin(Some(errand));
+        }
+    }
 }
 
-/// The vertex to which an idle robot of this `kind` on `here` should go, if any. `taken` has those that other robots stand on or go to.
-pub(super) fn choose(
-    (kinds, kind): (&Kinds, u8),
-    places: &Places<'_>,
+/// The vertex to which an idle robot of this `kind` on `here` should go, if any. `taken` has those that other robots stand on or
+/// go to, and `crowded` those of robots that share a zone for one.
+fn choose(
+    (Router { kinds, layout, .. }, kind): (&Router, u8),
+    crowded: &[u32],
     here: u32,
     idle: Duration,
     taken: &SortedSet<u32>,
@@ -31,8 +97,7 @@ pub(super) fn choose(
     let (rules, roadmap) = (&kinds.rules, &kinds.rules.roadmap);
     let is_by_crowd = |vertex: &u32| {
         let metres = |other: &u32| roadmap.point(*other).distance(roadmap.point(*vertex));
-        places
-            .crowded
+        crowded
             .iter()
             .any(|other| metres(other) <= FROM_A_CROWD * rules.usual_lane)
     };
@@ -41,7 +106,7 @@ pub(super) fn choose(
     if is_parked || (idle < LINGER && !is_station(&here)) {
         return None;
     }
-    let has_room = |vertex: &u32| places.room[*vertex as usize] == places.room[here as usize];
+    let has_room = |vertex: &u32| layout[*vertex].room == layout[here].room;
     let metres = |vertex: &u32| roadmap.point(*vertex).distance(roadmap.point(here));
     let free = rules
         .parking

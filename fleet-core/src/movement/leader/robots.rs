@@ -1,18 +1,16 @@
 //! What the leader knows of each robot, beyond the table. None of it is stored.
 
-use alloc::collections::VecDeque;
 use core::time::Duration;
 
-use super::headway::{Gain, Headway};
 use crate::config::Config;
 use crate::context::Context;
 use crate::ids::RobotId;
 use crate::movement::footprint::Size;
 use crate::movement::kinds::Kinds;
 use crate::movement::message::{ClaimId, Intent, Report};
-use crate::movement::planner::Heading;
 use crate::movement::rules::Rules;
 use crate::movement::table::{Base, Position};
+use crate::place::Point;
 use crate::sorted::SortedMap;
 use crate::time::Time;
 use crate::travel;
@@ -36,51 +34,37 @@ pub(super) struct Tracked {
     /// Where it must stand for the goal of the report, and the vertex of that.
     pub(super) stop: Option<Position>,
     pub(super) goal: Option<u32>,
-    pub(super) course: Option<Course>,
-    /// The goal of the last course that it has begun, and the price of the way there from where it began.
-    pub(super) left_lanes: Option<(u32, u32)>,
-    /// Since when the planner has it at the anchor of its stop, while it lacks the last step or its dock.
-    pub(super) at_anchor: Option<Time>,
-    /// If it waits before a zone that is full: a robot in that.
-    pub(super) waits_for_zone: Option<RobotId>,
     /// Whether another robot stands there, and cannot make way.
     pub(super) is_goal_taken: bool,
     /// Since when it has that intent, or when it last came nearer to its goal.
     pub(super) since: Time,
-    pub(super) headway: Headway,
     /// Since when it drives its present step.
     pub(super) set_out: Time,
     slack: Duration,
-    /// The lanes that are planned after its base, each with the number of the planner's step.
-    pub(super) horizon: VecDeque<(u64, u32)>,
-    pub(super) heading: Heading,
-    /// The vertex to which it goes while it is idle.
-    pub(super) parking: Option<u32>,
+    /// If it stands, the goal that it had before, and the point at which it was to serve that.
+    pub(super) served: Option<(Point, Point)>,
     /// When and at which vertex its trip to the goal began, if this leader saw that.
     trip: Option<(Time, u32)>,
     /// Whether its body stops at the end of each drive.
     pub(super) stops_at_ends: bool,
-    /// Whether a stretch leads it nearer to its goal than it has been, and it has yet to drive most of that.
-    pub(super) gains_by_stretch: bool,
     /// The number of its latest obstruction, and the vertex for the goal of that trip.
     pub(super) obstruction: Option<(u32, Option<u32>)>,
-    /// Whether the planner has found no way to its goal.
-    pub(super) is_cut_off: bool,
-    /// Whether it has found that no moves get it past the other robots.
-    pub(super) lacks_room: bool,
+    pub(super) hindrance: Option<Hindrance>,
     /// Whether another body is on its granted way.
     pub(super) must_stop: bool,
 }
 
-/// The straight line that a robot follows across open floor.
+/// Why the planner lets a robot wait.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub(super) struct Course {
-    /// The goal of the planner's way that it cuts short.
-    pub(super) goal: u32,
-    pub(super) to: Position,
-    /// Whether the robot has got a piece of it, and for how many steps of the planner it has waited for the next.
-    pub(super) has_begun: bool,
-    pub(super) waited: u32,
+pub(super) enum Hindrance {
+    /// No lanes lead to its goal, around all that will not move.
+    CutOff,
+    /// No moves get it past the other robots.
+    NoRoom,
+    /// It has no way for another reason.
+    NoWay,
+    /// This robot comes before it.
+    Behind(RobotId),
 }
 
 impl Tracked {
@@ -91,24 +75,15 @@ impl Tracked {
             kind: Some(0),
             stop: None,
             goal: None,
-            course: None,
-            left_lanes: None,
-            at_anchor: None,
-            waits_for_zone: None,
             is_goal_taken: false,
             since: now,
-            headway: Headway::default(),
             set_out: now,
             slack: LEAST_SLACK,
-            horizon: VecDeque::new(),
-            heading: Heading::East,
-            parking: None,
             trip: None,
             stops_at_ends: false,
-            gains_by_stretch: false,
             obstruction: None,
-            is_cut_off: false,
-            lacks_room: false,
+            served: None,
+            hindrance: None,
             must_stop: false,
         }
     }
@@ -140,8 +115,11 @@ impl Tracked {
             if self.goal.is_none() || !matches!(report.intent, Intent::Goal(_)) {
                 self.since = now;
             }
-            (self.headway, self.parking, self.is_goal_taken) = (Headway::default(), None, false);
-            self.left_lanes = None;
+            self.served = match (self.intent(), report.intent, self.stop) {
+                (Intent::Goal(goal), Intent::Stand, Some(stop)) => Some((goal, stop.point)),
+                _ => None,
+            };
+            (self.hindrance, self.is_goal_taken) = (None, false);
             self.find_stop(report.intent, kinds);
             let start = vertex
                 .filter(|vertex| self.report.is_some() && self.goal.is_some_and(|goal| goal != *vertex));
@@ -156,7 +134,7 @@ impl Tracked {
             Intent::Goal(point) => kinds.position_for(self.kind.unwrap_or(0), point),
             _ => None,
         };
-        (self.goal, self.course) = (self.stop.and_then(|stop| stop.vertex), None);
+        self.goal = self.stop.and_then(|stop| stop.vertex);
     }
 
     pub(super) fn size(&self) -> Size {
@@ -206,7 +184,8 @@ impl Tracked {
 
     /// Metres a second.
     pub(super) fn speed(&self) -> f64 {
-        self.report.map_or(1.0, |report| report.speed.0.max(0.01))
+        self.report
+            .map_or(1.0, |report| report.speed.clamp(0.01.into(), 1e3.into()).0)
     }
 
     /// Whether the robot cannot be expected to drive what it is granted now.
@@ -255,12 +234,9 @@ impl Tracked {
         self.slack = (self.slack - self.slack / FADING).max(needed).max(LEAST_SLACK);
     }
 
-    /// Notes the price of the robot's way to its goal. Returns whether it is lower than ever.
-    pub(super) fn note_progress(&mut self, price: u32, now: Time) -> bool {
-        let gain = self.headway.note(price);
-        if gain != Gain::None {
-            self.since = now;
-        }
-        gain == Gain::Record
+    /// The robot has got on at these `seconds` of the leader's clock.
+    pub(super) fn note_progress(&mut self, seconds: f64, now: Time) {
+        let time = Time::ZERO + Duration::try_from_secs_f64(seconds).unwrap_or_default();
+        self.since = self.since.max(time.min(now));
     }
 }

@@ -41,9 +41,23 @@ struct Spot {
     lanes: Vec<u32>,
 }
 
+impl Spot {
+    fn may_go(&self, for_robot: RobotId, now: Time) -> bool {
+        self.robot == for_robot || now.since(self.found) > KEPT
+    }
+}
+
 impl Spots {
     pub(super) fn lanes(&self) -> &[u32] {
         &self.lanes
+    }
+
+    /// Whether the `other` spots are at the same places.
+    pub(super) fn are_at(&self, other: &Spots) -> bool {
+        self.spots
+            .iter()
+            .map(|spot| spot.centre)
+            .eq(other.spots.iter().map(|spot| spot.centre))
     }
 
     /// Whether a disc of `radius` on `line` would drive into a spot.
@@ -127,10 +141,12 @@ impl Spots {
         let Some(way) = fewest_lanes(roadmap, trip, |lane| closed.binary_search(&lane).is_err()) else {
             return;
         };
-        self.forget(|spot| {
-            let may_go = spot.robot == robot || now.since(spot.found) > KEPT;
-            may_go && way.iter().any(|lane| spot.lanes.contains(lane))
-        });
+        self.forget(|spot| spot.may_go(robot, now) && way.iter().any(|lane| spot.lanes.contains(lane)));
+    }
+
+    /// The same for a robot whose lanes are open, but not the last line to its `stop`.
+    pub(super) fn let_to_stop(&mut self, robot: RobotId, stop: Point, rules: &Rules, now: Time) {
+        self.forget(|spot| spot.may_go(robot, now) && spot.centre.distance(stop) < 2.0 * rules.usual_lane);
     }
 
     /// Turns a robot back that stands `here` on a lane with a spot ahead, if a way to its `goal` leads around.

@@ -1,4 +1,4 @@
-//! A spatial hash of the floor that robots hold, are planned onto, or will stand on.
+//! A spatial hash of the floor that robots hold, or will stand on.
 
 use alloc::vec;
 use alloc::vec::Vec;
@@ -24,8 +24,6 @@ pub(super) enum Use {
     Stands,
     /// The table has it for a step.
     Drives,
-    /// The planner has a move on it, in the step with this number.
-    Planned(u64),
     /// The planner counts on the robot's being here when it has driven its base.
     Rests,
 }

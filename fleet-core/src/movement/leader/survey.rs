@@ -4,7 +4,7 @@
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use super::horizon::Horizon;
+use super::dispatcher::Dispatcher;
 use super::robots::Tracked;
 use super::waits::{BLOCKED, Scene};
 use crate::condition::{Blockage, Condition};
@@ -51,7 +51,7 @@ impl Surveyor {
     pub(super) fn survey(
         &mut self,
         scene: &Scene<'_>,
-        horizon: &Horizon,
+        dispatcher: &Dispatcher,
         condition: &dyn Fn(RobotId) -> Option<Condition>,
     ) -> Option<Survey> {
         let (table, now) = (scene.table, scene.now);
@@ -104,11 +104,16 @@ impl Surveyor {
             ))
         };
         let fits: Fits = holders().filter_map(fit).collect();
-        let is_current = |division: &Arc<Division>| division.is_for(&horizon.kinds) && fits == self.fits;
+        let is_current = |division: &Arc<Division>| division.is_for(dispatcher.kinds()) && fits == self.fits;
         if !self.division.as_ref().is_some_and(is_current) {
             (self.divisions, self.fits) = (self.divisions + 1, fits);
             let barred = self.barred_lanes(scene);
-            let division = Division::new(self.divisions, horizon.kinds.clone(), self.fits.clone(), barred);
+            let division = Division::new(
+                self.divisions,
+                dispatcher.kinds().clone(),
+                self.fits.clone(),
+                barred,
+            );
             self.division = Some(Arc::new(division));
         }
         let division = self.division.clone()?;
@@ -123,7 +128,7 @@ impl Surveyor {
             (!is_fixed || scene.hears(robot)).then_some((robot, (!is_fixed).then_some(part)))
         };
         let robots = holders().filter_map(place).collect();
-        let queues = self.measure_queues(scene, horizon);
+        let queues = self.measure_queues(scene, dispatcher);
         Some(Survey {
             division,
             robots,
@@ -133,18 +138,25 @@ impl Surveyor {
 
     /// A newcomer must expect to wait as long as the robot that has waited longest (Ibrahim and Whitt 2009, "Real-time delay
     /// estimation based on delay history").
-    fn measure_queues(&mut self, scene: &Scene<'_>, horizon: &Horizon) -> SortedMap<u32, u16> {
+    fn measure_queues(&mut self, scene: &Scene<'_>, dispatcher: &Dispatcher) -> SortedMap<u32, u16> {
         // A robot keeps its place in a queue while it is silent or must stand, but no other waits for it.
         let wants_to_go = |(robot, _): &(RobotId, u32)| {
             scene.hears(*robot)
-                && scene.robots.get(robot).is_some_and(|it| it.goal.is_some())
                 && self
                     .fixed
                     .binary_search_by_key(robot, |(fixed, _)| *fixed)
                     .is_err()
         };
         let since = |waiter| (waiter, self.queued.get(&waiter).copied().unwrap_or(scene.now));
-        self.queued = horizon.queues.waiting().filter(wants_to_go).map(since).collect();
+        let waiting = scene
+            .robots
+            .iter()
+            .filter(|(robot, _)| dispatcher.queues_at_goal(**robot));
+        self.queued = waiting
+            .filter_map(|(robot, it)| Some((*robot, it.goal?)))
+            .filter(wants_to_go)
+            .map(since)
+            .collect();
         let mut queues = SortedMap::<u32, u16>::new();
         for ((_, vertex), since) in &self.queued {
             let seconds = scene.now.since(*since).as_secs() / QUEUE_STEP * QUEUE_STEP;
@@ -177,16 +189,11 @@ impl Surveyor {
         }
         for (robot, base) in &self.fixed {
             let cause = Blockage::Robot(*robot);
-            let anchor = base
-                .end()
-                .into_iter()
-                .flat_map(|anchor| roadmap.lanes_to(anchor).iter().map(|lane| (*lane, 0)));
             let held = scene
                 .kinds
                 .lanes_held(base, base.radius())
                 .into_iter()
-                .chain(scene.kinds.lanes_sighted(base))
-                .chain(anchor);
+                .chain(scene.kinds.lanes_sighted(base));
             held.filter(|(_, size)| *size == 0)
                 .for_each(|(lane, _)| bar(lane, &cause));
         }

@@ -3,7 +3,7 @@
 use alloc::vec::Vec;
 use core::time::Duration;
 
-use super::robots::{Robots, Tracked};
+use super::robots::{Hindrance, Robots, Tracked};
 use crate::condition::Blockage;
 use crate::config::Config;
 use crate::ids::RobotId;
@@ -122,7 +122,7 @@ impl Scene<'_> {
                 first.get_or_insert((other, roadmap.point(roadmap.lane(lane).to)));
             }
         }
-        let on_lanes = first.map(|(other, at)| match tracked.lacks_room {
+        let on_lanes = first.map(|(other, at)| match tracked.hindrance == Some(Hindrance::NoRoom) {
             true => Blockage::NoRoom(other, at),
             false => Blockage::Robot(other),
         });
@@ -134,11 +134,10 @@ impl Scene<'_> {
             closed(&|closure| closure.bars_line([anchor, stop], radius))
                 .or_else(|| Some(Blockage::Robot(other()?.0)))
         };
-        tracked
-            .waits_for_zone
-            .map(Blockage::Robot)
-            .or(on_lanes)
-            .or_else(at_stop)
+        match tracked.hindrance {
+            Some(Hindrance::Behind(other)) => Some(Blockage::Robot(other)),
+            _ => on_lanes.or_else(at_stop),
+        }
     }
 
     fn stays(&self, robot: RobotId) -> bool {

@@ -253,6 +253,7 @@ impl Witness {
         let roster = Roster {
             priority: &|_| Priority::Normal,
             robot: &|_| None,
+            stay: &|_, _| Default::default(),
         };
         let mail = act(self.number, self.seconds, frames, |cx| {
             input(self, host, cx);

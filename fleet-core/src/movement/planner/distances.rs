@@ -59,10 +59,7 @@ impl Distances {
                 let heading = state & ((1 << shift) - 1);
                 for link in graph.into.of(state >> shift) {
                     if u32::from(link.heading) == heading && !closed[link.lane as usize] {
-                        reach(
-                            (link.vertex << shift) | heading,
-                            graph.price_on_way(link.lane, state >> shift),
-                        );
+                        reach((link.vertex << shift) | heading, graph.prices[link.lane as usize]);
                     }
                 }
                 if shift > 0 {
@@ -82,7 +79,7 @@ impl Distances {
         let leads = |next: u32, price: u32| self.costs[next as usize].checked_add(price) == Some(cost);
         let ahead = graph.out.of(state >> shift).iter().find_map(|link| {
             let next = (link.vertex << shift) | heading;
-            (u32::from(link.heading) == heading && leads(next, graph.price_on_way(link.lane, link.vertex)))
+            (u32::from(link.heading) == heading && leads(next, graph.prices[link.lane as usize]))
                 .then_some((next, Some(link.lane)))
         });
         ahead.or_else(|| {

@@ -11,7 +11,8 @@ use alloc::vec::Vec;
 use super::fields::Field;
 use super::graph::{Graph, Link, Lists, NONE, quarters};
 use super::moves::{Aim, LONGEST, Mover};
-use super::scene::{HOLD_UP, PATIENCE, Scene};
+use super::scene::{PATIENCE, Scene};
+use super::settings::Spacing;
 use super::table::Table;
 use crate::sorted::SortedMap;
 
@@ -26,8 +27,6 @@ pub(super) struct Escort {
     /// The steps since the way last became shorter or was driven, and the steps that are left in all.
     stalled: u32,
     left: usize,
-    /// The steps for which it has waited for a robot that is held up.
-    waited: u32,
 }
 
 impl Escort {
@@ -39,7 +38,6 @@ impl Escort {
             way: Vec::new(),
             stalled: 0,
             left: 64 * graph.vertices(),
-            waited: 0,
         }
     }
 
@@ -56,12 +54,6 @@ impl Escort {
 
     /// Sets the windows of the robots on the way. Returns `false` if the escort has ended.
     pub(super) fn lead(&mut self, scene: &Scene<'_>, table: &mut Table) -> bool {
-        if self.is_held_up(scene) {
-            self.waited += 1;
-            self.clear_way(scene.graph, table);
-            return self.waited <= HOLD_UP;
-        }
-        self.waited = 0;
         let robot = scene.robots.get(self.robot as usize);
         let Some(robot) =
             robot.filter(|robot| robot.aim == Aim::Goal(self.goal) && robot.vertex != self.goal)
@@ -96,16 +88,6 @@ impl Escort {
         }
         self.move_up(scene, table);
         true
-    }
-
-    /// Whether a robot that the escort needs is held up. To end then would let others back into the dead end.
-    fn is_held_up(&self, scene: &Scene<'_>) -> bool {
-        let is_needed = |k: u32, vertex: u32| {
-            let is_inside = self.mouth != NONE && scene.graph.mouths[vertex as usize] == self.mouth;
-            k == self.robot || is_inside || vertex == self.mouth || self.way.contains(&vertex)
-        };
-        let mut robots = (0..).zip(scene.robots);
-        robots.any(|(k, robot)| robot.is_held_up && is_needed(k, robot.vertex))
     }
 
     fn find_way(&mut self, scene: &Scene<'_>, table: &Table, robot: &Mover) -> Option<Vec<u32>> {
@@ -193,7 +175,7 @@ impl Escort {
                 return;
             }
             table.put(robot, &path);
-            earliest = leaves + usize::from(graph.gaps[pair[0] as usize]);
+            earliest = leaves + usize::from(graph.spacing == Spacing::Gaps);
         }
     }
 }

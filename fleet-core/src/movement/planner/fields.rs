@@ -122,16 +122,11 @@ impl Fields {
         }
     }
 
-    /// Forgets all fields, because the graph has other prices or kinds.
+    /// Forgets all fields, because the graph has other kinds.
     pub(super) fn forget(&mut self) {
         self.is_stale = true;
         self.whole.clear();
         self.strips.clear();
-    }
-
-    /// Finds all fields again, as the work of the next steps allows.
-    pub(super) const fn renew(&mut self) {
-        self.revision += 1;
     }
 
     /// The lanes that some robots may not take now.

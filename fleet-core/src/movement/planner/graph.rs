@@ -4,14 +4,14 @@ use alloc::vec::Vec;
 
 use super::mix::{Mix, pair};
 use super::settings::{PlannerSettings, Spacing};
-use crate::movement::{Floor, Lane, Roadmap};
+use crate::movement::{Floor, Roadmap};
 
 /// No robot, vertex or cost.
 pub(super) const NONE: u32 = u32::MAX;
-/// The price of a step of waiting, turning, or driving on an empty lane of the usual length.
-pub(in crate::movement) const STEP: u32 = 16;
+/// The price of a step of waiting, turning, or driving on an empty lane.
+pub(super) const STEP: u32 = 16;
 /// No lane costs more.
-pub(in crate::movement) const DEAREST: u32 = 255;
+pub(super) const DEAREST: u32 = 255;
 
 /// A lane, seen from one of its ends.
 #[derive(Clone, Copy, Debug)]
@@ -50,8 +50,6 @@ impl<T> Lists<T> {
 pub(super) struct Graph {
     pub(super) roadmap: Roadmap,
     pub(super) spacing: Spacing,
-    /// By vertex: whether no robot enters it in the step in which another one leaves it.
-    pub(super) gaps: Vec<bool>,
     pub(super) is_for_grants: bool,
     /// 4, or 1 if turns are free. A state is `vertex * headings + heading`.
     pub(super) headings: usize,
@@ -62,11 +60,8 @@ pub(super) struct Graph {
     pub(super) steps: usize,
     pub(super) out: Lists<Link>,
     pub(super) into: Lists<Link>,
-    /// By lane: the price of the time that it takes, and that price with the tolls.
-    pub(super) times: Vec<u32>,
+    /// By lane.
     pub(super) prices: Vec<u32>,
-    /// By vertex: what it costs more to drive there, because robots have lately been stuck on it.
-    pub(super) crowding: Vec<u32>,
     /// By lane: whether it leads to a smaller part of the roadmap, with no way back.
     pub(super) traps: Vec<bool>,
     /// By vertex: where its dead end hangs from the core, or `NONE`.
@@ -89,19 +84,11 @@ impl Graph {
         };
         let used = |lane: &&u32| is_used(roadmap, Floor::Lane(**lane));
         let near = near_moves(roadmap);
-        let has_gaps = |vertex| {
-            settings.spacing == Spacing::Gaps || (settings.is_for_grants && is_in_the_open(roadmap, vertex))
-        };
         let lanes = || (0..roadmap.lane_count() as u32).map(|lane| roadmap.lane(lane));
-        let time = |lane: Lane| {
-            let steps = settings.usual_lane.map_or(1.0, |usual| lane.length / usual.0);
-            ((f64::from(STEP) * steps + 0.5) as u32).clamp(1, DEAREST)
-        };
         let room = roadmap.room_ahead();
         Graph {
             roadmap: roadmap.clone(),
             spacing: settings.spacing,
-            gaps: (0..vertices as u32).map(has_gaps).collect(),
             is_for_grants: settings.is_for_grants,
             headings: if settings.turns { 4 } else { 1 },
             turn_price: if settings.turns { STEP } else { 0 },
@@ -116,9 +103,7 @@ impl Graph {
                 let lanes = roadmap.lanes_to(vertex).iter().filter(used);
                 lanes.map(|&lane| link(lane, roadmap.lane(lane).from))
             }),
-            times: lanes().map(time).collect(),
-            prices: lanes().map(time).collect(),
-            crowding: alloc::vec![0; vertices],
+            prices: alloc::vec![STEP; roadmap.lane_count()],
             traps: lanes()
                 .map(|lane| room[lane.to as usize] < room[lane.from as usize])
                 .collect(),
@@ -143,24 +128,6 @@ impl Graph {
         self.near.extend(mix.roadmaps[known..].iter().map(near_moves));
         self.is_tight = self.near.iter().any(|near| !near.items.is_empty());
         self.mix = mix.clone();
-    }
-
-    /// Gives a quarter turn this price, in a graph whose turns take no step.
-    pub(super) fn set_turn_price(&mut self, price: u32) {
-        (self.turn_price, self.headings) = (price, if price > 0 { 4 } else { 1 });
-        for link in self.out.items.iter_mut().chain(&mut self.into.items) {
-            link.heading = if price > 0 {
-                heading(&self.roadmap, link.lane)
-            } else {
-                0
-            };
-        }
-    }
-
-    /// What a way pays for `lane`, which leads `to` this vertex.
-    #[inline]
-    pub(super) fn price_on_way(&self, lane: u32, to: u32) -> u32 {
-        DEAREST.min(self.prices[lane as usize] + self.crowding[to as usize])
     }
 
     pub(super) fn vertices(&self) -> usize {
@@ -209,7 +176,7 @@ pub(super) fn quarters(from: u8, to: u8) -> u32 {
 }
 
 /// The heading that is nearest to the direction of `lane`, in quarter turns from east.
-pub(in crate::movement) fn heading(roadmap: &Roadmap, lane: u32) -> u8 {
+pub(super) fn heading(roadmap: &Roadmap, lane: u32) -> u8 {
     let lane = roadmap.lane(lane);
     let (from, to) = (roadmap.point(lane.from), roadmap.point(lane.to));
     let (dx, dy) = (to.x() - from.x(), to.y() - from.y());
@@ -220,28 +187,6 @@ pub(in crate::movement) fn heading(roadmap: &Roadmap, lane: u32) -> u8 {
     } else {
         1
     }
-}
-
-/// Whether two lanes from `vertex` meet again after one more, as in a lattice. Robots can pass each other there.
-pub(in crate::movement) fn is_in_the_open(roadmap: &Roadmap, vertex: u32) -> bool {
-    let next = |from: u32| {
-        let mut next: Vec<u32> = roadmap
-            .lanes_from(from)
-            .iter()
-            .map(|lane| roadmap.lane(*lane).to)
-            .collect();
-        next.retain(|to| ![from, vertex].contains(to));
-        next.sort_unstable();
-        next.dedup();
-        next
-    };
-    let mut reached: Vec<u32> = next(vertex)
-        .into_iter()
-        .flat_map(next)
-        .chain(next(vertex))
-        .collect();
-    reached.sort_unstable();
-    reached.windows(2).any(|pair| pair[0] == pair[1])
 }
 
 fn ends(roadmap: &Roadmap, floor: Floor) -> (u32, u32) {

@@ -8,7 +8,7 @@ use alloc::vec;
 use alloc::vec::Vec;
 
 use super::distances::Distances;
-use super::graph::{DEAREST, Graph};
+use super::graph::{DEAREST, Graph, STEP};
 use crate::random::Random;
 
 /// The rounds search this many states in all, unless that gives too few or too many rounds.
@@ -60,7 +60,7 @@ pub(super) fn set_prices(graph: &mut Graph, robots: usize, random: &mut Random) 
             for link in into {
                 let against = opposites[link.lane as usize].map_or(0.0, |lane| flows[lane]);
                 let extra = scale * (ONCOMING * against + CROWD * arriving);
-                let time = f64::from(graph.times[link.lane as usize]);
+                let time = f64::from(STEP);
                 graph.prices[link.lane as usize] = ((time * (1.0 + extra) + 0.5) as u32).min(DEAREST);
             }
         }

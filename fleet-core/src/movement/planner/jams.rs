@@ -18,8 +18,6 @@ const SMALL: (usize, usize) = (64, 2_000);
 const LARGE: (usize, usize) = (LARGEST, 60_000);
 /// On average, searches visit at most this many states in a step.
 const STATES_A_STEP: usize = 4_000;
-/// Among large robots, one that gets out of a jam alone is led for only this many moves.
-const ASIDE: usize = 3;
 
 #[derive(Clone, Default, Debug)]
 pub(super) struct Jams {
@@ -79,12 +77,7 @@ impl Jams {
     pub(super) fn search(&mut self, scene: &Scene<'_>, all: &mut [GoalProgress]) {
         let (graph, fingerprint) = (scene.graph, fingerprint(scene));
         let is_due = |(k, progress): &(usize, &GoalProgress)| {
-            // A robot whose body is behind the plan waits for no other, as a rule.
-            let waits = !scene.robots[*k].is_late || progress.is_long_stuck(graph);
-            waits
-                && !scene.robots[*k].is_held_up
-                && !self.leads(*k)
-                && progress.needs_search(graph, fingerprint)
+            !self.leads(*k) && progress.needs_search(graph, fingerprint)
         };
         let due = all.iter().enumerate().filter(is_due);
         let longest = due.max_by_key(|(k, progress)| (progress.steps_since_search(), Reverse(*k)));
@@ -154,7 +147,7 @@ impl Jams {
         let in_the_way = others.partition_point(|(hindrance, ..)| *hindrance > 0);
         let gets_on = |&(_, _, other): &(u32, Token, usize)| {
             let has_trip = matches!(all[other].aim, Aim::Goal(goal) if goal != robots[other].vertex);
-            robots[other].is_late || (has_trip && all[other].has_just_gained())
+            has_trip && all[other].has_just_gained()
         };
         // Without a core the escort could do no better than the largest search.
         let is_final = region.is_whole || (size == LARGEST && !graph.has_core);
@@ -214,9 +207,9 @@ impl Jams {
     }
 }
 
-/// Whether the robot cannot be moved, not even after a while.
+/// Whether the robot cannot be moved.
 fn stays(robot: &Mover) -> bool {
-    robot.aim == Aim::Stand && !robot.is_held_up
+    robot.aim == Aim::Stand
 }
 
 /// Changes when a jam without a solution may have got one. Moves of robots do not count, since they can be undone.
@@ -248,8 +241,5 @@ fn end_when_past(scene: &Scene<'_>, robot: usize, moves: &mut Vec<(usize, u32)>)
         .collect();
     if let Some(last) = moves.iter().rposition(|(_, lane)| shared.contains(lane)) {
         moves.truncate(last + 1);
-    } else if scene.graph.mix.largest() > 0 && shared.is_empty() {
-        // The floor that is reserved for a large robot's way around the others would keep those from moving on.
-        moves.truncate(ASIDE);
     }
 }

@@ -1,7 +1,6 @@
 //! Plans the moves of all robots on a roadmap, one step at a time.
 
 mod bars;
-mod crowds;
 mod distances;
 mod escort;
 mod fields;
@@ -9,7 +8,6 @@ mod graph;
 mod guidance;
 mod jams;
 mod joint;
-mod limits;
 mod mix;
 mod moves;
 mod progress;
@@ -27,13 +25,10 @@ use alloc::vec::Vec;
 use core::cmp::Reverse;
 
 pub(super) use self::bars::Bars;
-use self::crowds::Crowds;
 use self::escort::Escort;
 use self::fields::{Field, Fields};
-pub(super) use self::graph::{DEAREST, STEP, heading, is_in_the_open};
-use self::graph::{Graph, Link, NONE};
+use self::graph::{Graph, Link, NONE, heading};
 use self::jams::Jams;
-use self::limits::SpeedLimits;
 pub(super) use self::mix::{KINDS, Mix};
 pub use self::moves::{Aim, Heading, Move, Mover};
 use self::moves::{LONGEST, Path};
@@ -45,7 +40,6 @@ use self::table::Table;
 use self::windows::{Traveller, Windows};
 use crate::invalid::{Invalid, Problem};
 use crate::movement::{Floor, Roadmap};
-use crate::planted::{self, Bug};
 use crate::random::Random;
 
 /// Ways lead around a robot that has stood for this many steps. Others wait for it before that.
@@ -73,10 +67,6 @@ const LONG_STAND: u32 = 10;
 #[derive(Clone, Debug)]
 pub struct Planner {
     graph: Graph,
-    /// By lane: what the guidance adds to its price.
-    tolls: Vec<u8>,
-    /// The lanes that are dearer for the moment, each with the price that is added.
-    tolled: Vec<(u32, u32)>,
     effort: u32,
     /// Whether only the escort moves robots.
     is_lame: bool,
@@ -88,8 +78,6 @@ pub struct Planner {
     /// For each robot, the steps for which it has stood.
     stood: Vec<u32>,
     jams: Jams,
-    crowds: Crowds,
-    limits: SpeedLimits,
     escort: Option<Escort>,
     /// By vertex: whether it is on the escort's way. All `false` between steps.
     kept: Vec<bool>,
@@ -101,15 +89,6 @@ impl Planner {
     /// # Errors
     /// If the effort is above [`PlannerSettings::MAX_EFFORT`].
     pub fn new(roadmap: &Roadmap, settings: &PlannerSettings) -> Result<Self, Invalid> {
-        Self::guided_like(None, roadmap, settings)
-    }
-
-    /// Creates a planner. It takes over the guidance of a `former` one, whose roadmap has the same lanes.
-    pub(super) fn guided_like(
-        former: Option<&Planner>,
-        roadmap: &Roadmap,
-        settings: &PlannerSettings,
-    ) -> Result<Self, Invalid> {
         if settings.effort > PlannerSettings::MAX_EFFORT {
             return Err(out_of_range(
                 "effort",
@@ -118,17 +97,10 @@ impl Planner {
             ));
         }
         let (mut graph, mut random) = (Graph::new(roadmap, settings), Random::new(settings.seed));
-        if let Some(former) = former {
-            for (price, toll) in graph.prices.iter_mut().zip(&former.tolls) {
-                *price = DEAREST.min(*price + u32::from(*toll));
-            }
-        } else if settings.guidance {
+        if settings.guidance {
             guidance::set_prices(&mut graph, settings.robots, &mut random);
         }
-        let prices = graph.prices.iter().zip(&graph.times);
         Ok(Planner {
-            tolls: prices.map(|(price, time)| (price - time) as u8).collect(),
-            tolled: Vec::new(),
             effort: settings.effort,
             is_lame: settings.is_lame,
             random,
@@ -137,9 +109,7 @@ impl Planner {
             windows: Windows::default(),
             progress: Vec::new(),
             stood: Vec::new(),
-            limits: SpeedLimits::default(),
             jams: Jams::default(),
-            crowds: Crowds::default(),
             escort: None,
             kept: vec![false; graph.vertices()],
             graph,
@@ -183,51 +153,6 @@ impl Planner {
             .collect())
     }
 
-    /// Makes these lanes cost this many `steps` more.
-    pub(super) fn raise_prices(&mut self, lanes: &[u32], steps: u32) {
-        for &lane in lanes {
-            let price = &mut self.graph.prices[lane as usize];
-            *price = DEAREST.min(*price + steps * STEP);
-        }
-    }
-
-    /// Makes these lanes cost this many `steps` more, in place of those of the last call.
-    pub(super) fn set_tolls(&mut self, lanes: &[u32], steps: u32) {
-        if self.tolled.iter().map(|(lane, _)| lane).eq(lanes) {
-            return;
-        }
-        let prices = &mut self.graph.prices;
-        for (lane, toll) in self.tolled.drain(..) {
-            prices[lane as usize] -= toll;
-        }
-        for &lane in lanes {
-            let toll = (DEAREST - prices[lane as usize]).min(steps * STEP);
-            prices[lane as usize] += toll;
-            self.tolled.push((lane, toll));
-        }
-        self.fields.renew();
-    }
-
-    /// Gives a quarter turn this price. Turns must take no step.
-    pub(super) fn set_turn_price(&mut self, price: u32) {
-        if price != self.graph.turn_price {
-            self.graph.set_turn_price(price.min(DEAREST));
-            self.fields.forget();
-        }
-    }
-
-    /// Prices the speed limits for robots of this `speed`. A step is the time for `usual_lane` metres.
-    pub(super) fn set_speed(&mut self, speed: f64, usual_lane: f64) {
-        if !self.limits.are_stale(speed) {
-            return;
-        }
-        // The limits would overwrite the tolls of some lanes.
-        self.set_tolls(&[], 0);
-        if self.limits.apply(&mut self.graph, speed, usual_lane) {
-            self.fields.forget();
-        }
-    }
-
     /// Plans for these kinds of robots from now on.
     pub(super) fn set_mix(&mut self, mix: &Mix) {
         self.graph.set_mix(mix);
@@ -235,39 +160,16 @@ impl Planner {
         (self.jams, self.escort) = (Jams::default(), None);
     }
 
-    /// Lets robots take other ways than over these lanes, and opens all others.
-    pub(super) fn close(&mut self, lanes: &Bars) {
+    /// Forgets the robots of earlier steps. Lets the next ones take other ways than over these `lanes`, and opens all others.
+    pub(super) fn begin_anew(&mut self, lanes: &Bars) {
+        (self.progress, self.jams, self.escort) = (Vec::new(), Jams::default(), None);
+        self.table = Table::new(&self.graph);
         self.fields.close(lanes);
     }
 
     /// Lets robots wait before these lanes, and no others.
     pub(super) fn keep_clear(&mut self, lanes: Bars) {
         self.fields.kept_clear = lanes;
-    }
-
-    /// Whether a move of robot `k` on `lane` may be added to the planner's. None may hinder the help for stuck robots.
-    pub(super) fn allows(&self, k: usize, lane: u32) -> bool {
-        !self.leads(k) && !self.jams.reserves(lane)
-    }
-
-    /// Whether a robot of this `kind` may not take `lane` now.
-    pub(super) fn is_barred(&self, lane: u32, kind: u8) -> bool {
-        self.fields.is_barred(&self.graph, lane, kind)
-    }
-
-    /// Whether robot `k` must make just the planner's moves, because it is stuck or helps one that is.
-    pub(super) fn leads(&self, k: usize) -> bool {
-        self.escort.is_some() || self.jams.leads(k)
-    }
-
-    /// The price of the way that robot `k` of the last step, which had this `aim`, has from `vertex`.
-    pub(super) fn to_go(&self, k: usize, aim: Aim, vertex: u32) -> Option<u32> {
-        Some(self.fields.of(k, aim)?.least(&self.graph, vertex)).filter(|price| *price != NONE)
-    }
-
-    /// The first lane of that way.
-    pub(super) fn next_lane(&self, k: usize, aim: Aim, vertex: u32) -> Option<u32> {
-        Some(self.fields.of(k, aim)?.next_link(&self.graph, vertex)?.lane)
     }
 
     fn check(&self, robots: &[Mover]) -> Result<(), Invalid> {
@@ -323,10 +225,7 @@ impl Planner {
             let link = self.graph.link(pair[0], pair[1]);
             link.is_none_or(|link| !self.fields.is_barred(&self.graph, link.lane, robot.kind))
         };
-        let earliest = |link: &Link| {
-            let turns = self.graph.turns(robot.heading as u8, link.heading);
-            turns.max(robot.is_late.into()) as usize
-        };
+        let earliest = |link: &Link| self.graph.turns(robot.heading as u8, link.heading) as usize;
         match self.departure(&path) {
             Some((step, link)) if earliest(link) <= step && path.windows(2).all(is_open) => path,
             _ => wait,
@@ -353,16 +252,9 @@ impl Planner {
                 obstacles.push((robot.vertex, self.graph.mix.size(robot.kind)));
             }
         }
-        if self.graph.is_for_grants && self.crowds.note(&mut self.graph, robots, &self.progress) {
-            self.fields.renew();
-        }
         self.fields.avoid(&self.graph, obstacles);
         self.fields.serve(&self.graph, robots);
         for (k, (progress, robot)) in self.progress.iter_mut().zip(robots).enumerate() {
-            // A robot that is held up at each try would otherwise never count as stuck.
-            if robot.is_held_up {
-                continue;
-            }
             let cost = way(&self.graph, &self.fields, k, robot)
                 .map_or(NONE, |(_, field)| field.least(&self.graph, robot.vertex));
             progress.note(robot.aim, cost);
@@ -377,10 +269,10 @@ impl Planner {
             robots,
         };
         self.jams.review(&scene, &mut self.progress);
-        if self.escort.is_none() && !planted::is(Bug::NoEscort) {
+        if self.escort.is_none() {
             let waiting = self.progress.iter().enumerate();
             let longest = waiting
-                .filter(|(k, progress)| !robots[*k].is_held_up && progress.is_long_stuck(&self.graph))
+                .filter(|(_, progress)| progress.is_long_stuck(&self.graph))
                 .filter(|(_, progress)| progress.is_given_up || self.is_lame)
                 .max_by_key(|(k, progress)| (progress.stuck, Reverse(*k)));
             match longest.map(|(k, progress)| (k, progress.aim)) {
@@ -426,7 +318,6 @@ impl Planner {
             let traveller = Traveller {
                 vertex: robot.vertex,
                 heading: robot.heading as u8,
-                is_late: robot.is_late,
                 goal: self.trip(k, robot),
             };
             let open = |from, &Link { vertex: to, lane, .. }: &Link| {

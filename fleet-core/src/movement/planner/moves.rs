@@ -60,10 +60,6 @@ pub struct Mover {
     pub heading: Heading,
     /// What it wants.
     pub aim: Aim,
-    /// Whether it must wait in this step, because its body is behind the plan. The escort may still move it.
-    pub(in crate::movement) is_late: bool,
-    /// Whether it stands only because its body is held up, as before a door. It then goes on with the aim that it had.
-    pub(in crate::movement) is_held_up: bool,
     /// Its number among the kinds of the planner's [`Mix`](super::Mix).
     pub(in crate::movement) kind: u8,
 }
@@ -75,8 +71,6 @@ impl Mover {
             vertex,
             heading,
             aim,
-            is_late: false,
-            is_held_up: false,
             kind: 0,
         }
     }

@@ -6,8 +6,6 @@ use super::moves::Mover;
 
 /// Help ends after this many steps in which none of its robots moves.
 pub(super) const PATIENCE: u32 = 12;
-/// The planner waits this many steps for a robot that is held up: half a minute at least, which is enough for a door or a lift.
-pub(super) const HOLD_UP: u32 = 300;
 
 pub(super) struct Scene<'a> {
     pub(super) graph: &'a Graph,

@@ -1,7 +1,5 @@
 //! The rules by which robots move, and how much work the planner does.
 
-use ordered_float::OrderedFloat;
-
 /// How closely robots may follow each other.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
@@ -26,11 +24,8 @@ pub struct PlannerSettings {
     pub(super) guidance: bool,
     pub(super) seed: u64,
     pub(super) cache_bytes: usize,
-    /// Whether the moves are for bodies that drive on grants. Those keep gaps on open floor whatever the spacing, wait where
-    /// others would drive back and forth, and get the escort sooner.
+    /// Whether the moves are for bodies in a jam. Those wait where others would drive back and forth, and get help sooner.
     pub(in crate::movement) is_for_grants: bool,
-    /// The metres of a lane that costs one step. Without them each lane does, whatever its length.
-    pub(in crate::movement) usual_lane: Option<OrderedFloat<f64>>,
     /// For storms: only the escort moves robots.
     pub(in crate::movement) is_lame: bool,
 }
@@ -53,7 +48,6 @@ impl PlannerSettings {
             seed: 0,
             cache_bytes: 256 << 20,
             is_for_grants: false,
-            usual_lane: None,
             is_lame: false,
         }
     }

@@ -118,11 +118,9 @@ impl Table {
             }
             let (ahead, behind) = (there[step], here[step + 1]);
             // Two robots cannot swap their vertices.
-            let may_follow = |step: usize, robot: u32| {
-                robot == NONE || (ahead != behind && !graph.gaps[path[step] as usize])
-            };
-            if !((may_follow(step + 1, ahead) || clear(ahead)) && (may_follow(step, behind) || clear(behind)))
-            {
+            let may_follow =
+                |robot: u32| robot == NONE || (ahead != behind && graph.spacing != Spacing::Gaps);
+            if !((may_follow(ahead) || clear(ahead)) && (may_follow(behind) || clear(behind))) {
                 return false;
             }
             here = there;

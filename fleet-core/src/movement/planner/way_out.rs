@@ -4,13 +4,10 @@ use alloc::vec::Vec;
 
 use super::graph::heading;
 use super::moves::{Aim, LONGEST};
-use super::scene::{HOLD_UP, PATIENCE, Scene};
+use super::scene::{PATIENCE, Scene};
 use super::table::Table;
 use crate::movement::Floor;
 use crate::sorted::{Sort, SortedSet};
-
-/// A way out waits this many times as long if one of its robots is late or held up.
-const EXCUSED: u32 = 8;
 
 #[derive(Clone, Debug)]
 pub(super) struct WayOut {
@@ -48,7 +45,7 @@ impl WayOut {
             robots,
             moves: moves.iter().map(step).collect(),
             stalled: 0,
-            left: 2 * HOLD_UP as usize + 16 * moves.len(),
+            left: 50 * PATIENCE as usize + 16 * moves.len(),
         }
     }
 
@@ -61,11 +58,11 @@ impl WayOut {
     /// Takes back the moves that robots have not made after all. Returns whether moves are left that can still be made.
     pub(super) fn review(&mut self, scene: &Scene<'_>) -> bool {
         let (graph, robots) = (scene.graph, scene.robots);
-        let is_wanted = robots.get(self.robot).is_some_and(|robot| {
-            robot.aim == Aim::Goal(self.goal) || (robot.aim == Aim::Stand && robot.is_held_up)
-        });
+        let is_wanted = robots
+            .get(self.robot)
+            .is_some_and(|robot| robot.aim == Aim::Goal(self.goal));
         let are_all_here = self.robots.iter().all(|robot| *robot < robots.len());
-        if !is_wanted || !are_all_here || self.stalled > EXCUSED * PATIENCE || self.left == 0 {
+        if !is_wanted || !are_all_here || self.stalled > PATIENCE || self.left == 0 {
             return false;
         }
         for &robot in &self.robots {
@@ -89,16 +86,13 @@ impl WayOut {
     pub(super) fn lead(&mut self, scene: &Scene<'_>, table: &mut Table) {
         let graph = scene.graph;
         let (mut earlier, mut seen) = (SortedSet::new(), Vec::new());
-        let mut has_excuse = false;
         for step in self.moves.iter_mut().filter(|step| !step.is_made) {
             let is_next = !seen.contains(&step.robot) && !earlier.contains(&step.lane);
             if !seen.contains(&step.robot) {
                 seen.push(step.robot);
             }
             let (robot, lane) = (&scene.robots[step.robot], graph.roadmap.lane(step.lane));
-            has_excuse |= robot.is_late || robot.is_held_up;
-            if is_next && !robot.is_late && robot.aim != Aim::Stand && !scene.is_barred(step.lane, robot.kind)
-            {
+            if is_next && robot.aim != Aim::Stand && !scene.is_barred(step.lane, robot.kind) {
                 let turns = graph.turns(robot.heading as u8, heading(&graph.roadmap, step.lane)) as usize;
                 let mut path = [lane.from; LONGEST + 1];
                 path[turns + 1..].fill(lane.to);
@@ -115,7 +109,7 @@ impl WayOut {
             }
             earlier.extend(lanes_near(scene, (step.robot, step.lane), graph.mix.largest()));
         }
-        self.stalled += if has_excuse { 1 } else { EXCUSED };
+        self.stalled += 1;
         self.left -= 1;
     }
 }

@@ -6,7 +6,7 @@
 use alloc::vec::Vec;
 
 use super::fields::Field;
-use super::graph::{Graph, Link, NONE, STEP, quarters};
+use super::graph::{Graph, Link, NONE, STEP};
 use super::moves::{LONGEST, Path};
 
 /// A window costs this much for each unit of price. Less than that breaks ties.
@@ -57,8 +57,6 @@ impl Window {
 pub(super) struct Traveller<'a> {
     pub(super) vertex: u32,
     pub(super) heading: u8,
-    /// Whether it must wait in the first step.
-    pub(super) is_late: bool,
     /// Its goal and the way there, unless it is idle.
     pub(super) goal: Option<(u32, &'a Field)>,
 }
@@ -153,38 +151,21 @@ impl Windows {
                     arrived: window.arrived || from == goal,
                     ..*window
                 });
-                if step == 0 && robot.is_late {
-                    continue;
-                }
                 for link in graph.out.of(from) {
                     let faces = window.headings & (1 << link.heading) != 0;
-                    if (graph.turns_take_steps && !faces)
-                        || !open(from, link)
-                        || robot.is_trapped_by(graph, link)
-                    {
+                    if !faces || !open(from, link) || robot.is_trapped_by(graph, link) {
                         continue;
                     }
-                    // Where turns take no step, a window has one heading.
-                    let heading = if faces {
-                        link.heading
-                    } else {
-                        window.headings.trailing_zeros() as u8
-                    };
-                    let (lane, turn) = (
-                        link.lane as usize,
-                        graph.turn_price * quarters(heading, link.heading),
-                    );
-                    let time = i64::from(graph.times[lane] + turn);
-                    let toll = i64::from(graph.price_on_way(link.lane, link.vertex) - graph.times[lane]);
+                    let toll = i64::from(graph.prices[link.lane as usize] - STEP);
                     // Of equal windows the one that moves earlier is better: else a robot could put it off for ever.
                     let mut cost = step as i64
                         + if busy {
-                            FINE * time + FINE / 2 * toll
+                            LOST_STEP + FINE / 2 * toll
                         } else {
-                            STIR + toll + (time - i64::from(STEP)).max(0)
+                            STIR + toll
                         };
                     // Otherwise a robot that is blocked would drive back and forth.
-                    if graph.is_for_grants && busy && robot.leads_away(graph, from, heading, link) {
+                    if graph.is_for_grants && busy && robot.leads_away(graph, from, link.heading, link) {
                         cost += AWAY;
                     }
                     // A dead end is for those whose goal is in it. Others enter only to make way.

@@ -264,6 +264,17 @@ impl Roadmap {
         near.into_iter().map(|(_, vertex)| *vertex).collect()
     }
 
+    /// The last vertex to which lanes lead from `vertex` that each bring a robot nearer to `point`.
+    pub(super) fn nearest_from(&self, vertex: u32, point: Point) -> u32 {
+        let metres = |vertex: &u32| self.point(*vertex).distance(point);
+        let nearer = |from: &u32| {
+            let next = self.lanes_from(*from).iter().map(|lane| self.lane(*lane).to);
+            next.min_by(|a, b| metres(a).total_cmp(&metres(b)))
+                .filter(|next| metres(next) < metres(from))
+        };
+        iter::successors(Some(vertex), nearer).last().unwrap_or(vertex)
+    }
+
     /// The straight lines on which the centre of a robot on `floor` can be.
     pub(super) fn lines(&self, floor: Floor) -> impl Iterator<Item = Line> {
         let (from, bends, to) = match floor {

@@ -35,8 +35,8 @@ pub(in crate::movement) type Discs = [Option<(Point, u32)>; 2];
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub(in crate::movement) struct Position {
     pub(in crate::movement) point: Point,
-    /// The vertex on which the planner sees a robot that stands here. If it lies elsewhere, it is the robot's *anchor*,
-    /// and other robots are kept off the straight line to it.
+    /// The vertex on which the planner sees a robot that stands here. If it lies elsewhere, it is the robot's *anchor*:
+    /// a vertex nearby.
     pub(in crate::movement) vertex: Option<u32>,
 }
 

@@ -241,7 +241,7 @@ impl Node {
             .movement
             .leader
             .as_ref()
-            .map_or(0, |leader| leader.circles)
+            .map_or(0, |leader| leader.circles())
     }
 }
 

@@ -5,6 +5,7 @@ mod calls;
 
 use alloc::boxed::Box;
 use alloc::vec::Vec;
+use core::time::Duration;
 
 use self::bodies::{Bodies, OwnBody};
 use super::Parts;
@@ -13,11 +14,12 @@ use crate::context::Context;
 use crate::features::Features;
 use crate::ids::{NodeId, RobotId};
 use crate::invalid::Invalid;
-use crate::movement::{Follower, Leader, Message, Pace, Roster};
+use crate::movement::{Follower, Leader, Message, Pace, Roster, Stay};
 use crate::output::Event;
-use crate::resource::Resource;
+use crate::place::{Place, Point};
+use crate::resource::{self, Resource};
 use crate::sorted::{SortedMap, SortedSet};
-use crate::task::Priority;
+use crate::task::{Priority, Task};
 use crate::time::Time;
 
 /// A robot is refused when it has not answered this many questions, one for each of its heartbeats. Fewer could all be
@@ -192,7 +194,7 @@ impl Parts<'_> {
                     .into_iter()
                     .flat_map(|member| &member.holds);
                 let priorities = tasks.filter_map(|task| coordinator.priority_of(*task));
-                priorities.max().unwrap_or(Priority::Low)
+                priorities.max().unwrap_or(Priority::Normal)
             };
             let robot = |robot| coordinator.member(robot).map(|member| member.robot());
             let changes = self.extensions.resources.changes;
@@ -200,7 +202,20 @@ impl Parts<'_> {
                 // The witness that took the change has checked it. At worst, leases alone keep robots apart in a new resource.
                 let _ = leader.set_resources(&cx.config.resources);
             }
+            let config = cx.config;
+            let stay = |robot, goal| {
+                let tasks = coordinator
+                    .member(robot)
+                    .into_iter()
+                    .flat_map(|member| &member.holds);
+                stay_at(
+                    goal,
+                    tasks.filter_map(|task| Some(&*coordinator.record(*task)?.task)),
+                    config,
+                )
+            };
             let roster = Roster {
+                stay: &stay,
                 priority: &priority,
                 robot: &robot,
             };
@@ -217,4 +232,18 @@ impl Parts<'_> {
             }
         }
     }
+}
+
+/// What a robot with these `tasks` will do at `goal`.
+fn stay_at<'a>(goal: Point, tasks: impl Iterator<Item = &'a Task>, config: &Config) -> Stay {
+    let (place, mut stay) = (Place::Point(goal), None::<Stay>);
+    for stops in tasks.map(Task::stops) {
+        if let Some(k) = stops.iter().position(|stop| stop.place == place) {
+            let (_, then) = stay.get_or_insert((stops[k].service, None));
+            *then = then.or(stops.get(k + 1).and_then(|next| next.place.point()));
+        }
+    }
+    let charges = config.chargers.contains(&place)
+        || resource::chargers(&config.resources).any(|it| it.stops.contains(&place));
+    stay.unwrap_or((if charges { Duration::MAX } else { Duration::ZERO }, None))
 }

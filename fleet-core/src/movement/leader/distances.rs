@@ -1,0 +1,167 @@
+//! The metres from each vertex to a goal, on a floor without traffic. They guide the search for a way.
+
+use alloc::collections::BinaryHeap;
+use alloc::sync::Arc;
+use alloc::vec;
+use alloc::vec::Vec;
+use core::cmp::Reverse;
+
+use super::booking::Body;
+use super::gait::Direction;
+use super::layout::Layout;
+use super::obstacles::Obstacles;
+use super::squares::Capsule;
+use crate::movement::kinds::Kinds;
+use crate::movement::planner::Bars;
+use crate::movement::table::Position;
+use crate::place::Point;
+use crate::sorted::SortedMap;
+
+/// The fields that are kept have at most this many distances together.
+const KEPT: usize = 16 << 20;
+/// A robot gets between the lanes and a point beside them over one of this many vertices.
+pub(super) const ANCHORS: usize = 9;
+
+#[derive(Debug)]
+pub(super) struct Field {
+    pub(super) goal: Position,
+    /// The vertices from which a robot drives straight to the goal, over open floor.
+    pub(super) anchors: Vec<u32>,
+    metres: Vec<f32>,
+}
+
+/// What a field depends on: the goal, the robot's kind and speed, and whether ways lead around fixed robots.
+type Key = (Point, Option<u32>, u8, u32, bool);
+
+#[derive(Clone, Default, Debug)]
+pub(super) struct Distances {
+    /// Each with the number of its last use.
+    fields: SortedMap<Key, (Arc<Field>, u64)>,
+    uses: u64,
+}
+
+impl Distances {
+    /// The field of `goal`. Adds the vertices that it has searched to `work`.
+    pub(super) fn to(
+        &mut self,
+        (goal, around_robots): (Position, bool),
+        body: &Body,
+        (kinds, layout, obstacles): (&Kinds, &Layout, &Obstacles),
+        work: &mut usize,
+    ) -> Arc<Field> {
+        let vertices = kinds.rules.roadmap.vertex_count();
+        if self.fields.len() * vertices > KEPT {
+            let oldest = self.uses - self.fields.len() as u64 / 2;
+            self.fields.retain(|_, (_, used)| *used > oldest);
+        }
+        let around_robots = around_robots && obstacles.with_robots.all().len() > obstacles.lanes.all().len();
+        let bars = if around_robots {
+            &obstacles.with_robots
+        } else {
+            &obstacles.lanes
+        };
+        // Speeds within a quarter of each other agree on which speed limits matter.
+        let key = (
+            goal.point,
+            goal.vertex,
+            body.kind,
+            (body.gait.speed as f32).to_bits() >> 21,
+            around_robots,
+        );
+        let (field, used) = self.fields.entry(key).or_insert_with(|| {
+            *work += vertices;
+            (
+                Arc::new(Field::new(goal, body, bars, (kinds, layout, obstacles))),
+                0,
+            )
+        });
+        self.uses += 1;
+        *used = self.uses;
+        field.clone()
+    }
+}
+
+impl Field {
+    /// Infinite if no way leads from `vertex` to the goal.
+    pub(super) fn at(&self, vertex: u32) -> f64 {
+        self.metres[vertex as usize].into()
+    }
+
+    /// On open floor, the distance spreads between two lanes as a wave does (Sethian 1996, "A fast marching level set
+    /// method for monotonically advancing fronts"). So it is about that of straight lines.
+    fn new(
+        goal: Position,
+        body: &Body,
+        bars: &Bars,
+        (kinds, layout, obstacles): (&Kinds, &Layout, &Obstacles),
+    ) -> Self {
+        let (roadmap, size) = (&kinds.rules.roadmap, kinds.mix.size(body.kind));
+        let is_clear = |anchor: &u32| {
+            let line = [roadmap.point(*anchor), goal.point];
+            line[0] != line[1]
+                && !obstacles.bar_line(Capsule {
+                    line,
+                    radius: body.radius,
+                })
+        };
+        let anchors: Vec<u32> = kinds
+            .anchors(body.kind, goal.point)
+            .take(ANCHORS)
+            .filter(is_clear)
+            .collect();
+        let mut is_barred = vec![false; roadmap.lane_count()];
+        bars.lanes(size).for_each(|lane| is_barred[lane as usize] = true);
+        let mut metres = vec![f32::INFINITY; roadmap.vertex_count()];
+        // By vertex: the neighbour that has reached it first, and the metres to that.
+        let mut first: Vec<Option<(u32, f32)>> = vec![None; metres.len()];
+        // The bits of a positive number sort as it does.
+        let entry = |metres: f32, vertex: u32| Reverse(u64::from(metres.to_bits()) << 32 | u64::from(vertex));
+        let mut open = BinaryHeap::new();
+        for vertex in anchors.iter().copied().chain(goal.vertex) {
+            metres[vertex as usize] = roadmap.point(vertex).distance(goal.point) as f32;
+            open.push(entry(metres[vertex as usize], vertex));
+        }
+        while let Some(next) = open.pop() {
+            let (vertex, here) = (next.0 as u32, metres[next.0 as u32 as usize]);
+            if next != entry(here, vertex) {
+                continue;
+            }
+            for &number in roadmap.lanes_to(vertex) {
+                let lane = roadmap.lane(number);
+                let (from, length) = (lane.from as usize, lane.length_at(body.gait.speed) as f32);
+                if metres[from] <= here || is_barred[number as usize] || kinds.mix.is_shut(number, body.kind)
+                {
+                    continue;
+                }
+                let (other, its_length) = *first[from].get_or_insert((vertex, length));
+                let towards = |to: u32| Direction::of([roadmap.point(lane.from), roadmap.point(to)]);
+                let is_square = other != vertex
+                    && layout[lane.from].is_open
+                    && layout[lane.from].is_wide
+                    && towards(vertex).cosine(towards(other)).abs() < 0.3;
+                let mut further = here + length;
+                if is_square {
+                    further = further.min(wave([here, metres[other as usize]], [length, its_length]));
+                }
+                if further < metres[from] {
+                    metres[from] = further;
+                    open.push(entry(further, lane.from));
+                }
+            }
+        }
+        Field {
+            goal,
+            anchors,
+            metres,
+        }
+    }
+}
+
+/// The distance of a point that has two neighbours at a right angle, from their distances and the lengths to them.
+fn wave([later, earlier]: [f32; 2], [one, other]: [f32; 2]) -> f32 {
+    let (lag, squares) = (later - earlier, one * one + other * other);
+    match lag < other {
+        true => later.max(earlier + other * (lag * other + one * libm::sqrtf(squares - lag * lag)) / squares),
+        false => f32::INFINITY,
+    }
+}

@@ -1,0 +1,101 @@
+//! What ways must lead around: closures, the spots at which bodies have stopped, and robots that will not move.
+
+use alloc::vec::Vec;
+
+use super::booking::{Action, Move};
+use super::spots::Spots;
+use super::squares::Capsule;
+use crate::movement::kinds::Kinds;
+use crate::movement::order::Closure;
+use crate::movement::planner::Bars;
+use crate::movement::roadmap::Line;
+use crate::movement::table::{Base, Table};
+
+#[derive(Clone, Default, Debug)]
+pub(super) struct Obstacles {
+    closures: Vec<Closure>,
+    spots: Spots,
+    sighted: Vec<(Line, f64)>,
+    /// Each with the radius that it is planned with.
+    fixed: Vec<(Base, f64)>,
+    /// The lanes of the closures. To find them takes a look at all lanes.
+    closed: Bars,
+    /// Those, and the lanes of spots and sightings. Then also those of fixed robots.
+    pub(super) lanes: Bars,
+    pub(super) with_robots: Bars,
+}
+
+impl Obstacles {
+    /// Returns whether anything has changed.
+    pub(super) fn follow(
+        &mut self,
+        table: &Table,
+        spots: &Spots,
+        fixed: Vec<(Base, f64)>,
+        kinds: &Kinds,
+    ) -> bool {
+        let closures = &table.head.closures;
+        let sighted: Vec<_> = table.holders().flat_map(|(_, base)| base.sighted()).collect();
+        if (closures, &sighted, &fixed) == (&self.closures, &self.sighted, &self.fixed)
+            && spots.are_at(&self.spots)
+        {
+            return false;
+        }
+        if *closures != self.closures {
+            (self.closed, self.closures) = (closed_lanes(closures, kinds), closures.clone());
+        }
+        let mut lanes = self.closed.all().to_vec();
+        lanes.extend(spots.lanes().iter().map(|lane| (*lane, 0)));
+        lanes.extend(table.holders().flat_map(|(_, base)| kinds.lanes_sighted(base)));
+        self.lanes = Bars::new(lanes.clone());
+        lanes.extend(
+            fixed
+                .iter()
+                .flat_map(|(base, radius)| kinds.lanes_held(base, *radius)),
+        );
+        (self.with_robots, self.spots, self.sighted, self.fixed) =
+            (Bars::new(lanes), spots.clone(), sighted, fixed);
+        true
+    }
+
+    /// The lanes that people have closed to all robots, in order.
+    pub(super) fn closed(&self) -> Vec<u32> {
+        self.closed.lanes(0).collect()
+    }
+
+    pub(super) fn bar_lane(&self, lane: u32, kind: u8, kinds: &Kinds) -> bool {
+        kinds.mix.is_shut(lane, kind) || self.lanes.has(lane, kinds.mix.size(kind))
+    }
+
+    pub(super) fn bar_line(&self, own: Capsule) -> bool {
+        self.closures
+            .iter()
+            .any(|closure| closure.bars_line(own.line, own.radius))
+            || self.spots.are_on(own.line, own.radius)
+            || self
+                .sighted
+                .iter()
+                .any(|&(line, radius)| own.overlaps(&Capsule { line, radius }))
+    }
+
+    pub(super) fn bar(&self, planned: &Move, kind: u8, kinds: &Kinds) -> bool {
+        match planned.step.lane {
+            Some(lane) => self.bar_lane(lane, kind, kinds),
+            None => {
+                planned.action == Action::Drive && planned.capsules().any(|capsule| self.bar_line(capsule))
+            }
+        }
+    }
+}
+
+fn closed_lanes(closures: &[Closure], kinds: &Kinds) -> Bars {
+    let roadmap = &kinds.rules.roadmap;
+    let least = |lane: u32| {
+        let is_barred = |radius: f64| closures.iter().any(|closure| closure.bars(roadmap, lane, radius));
+        kinds
+            .radii()
+            .find(|(radius, _)| is_barred(*radius))
+            .map(|(_, size)| (lane, size))
+    };
+    Bars::new((0..roadmap.lane_count() as u32).filter_map(least).collect())
+}
