@@ -13,6 +13,8 @@ const FASTEST: f64 = 2.0;
 const EXACT: f64 = 1e-3;
 /// Poses can be held up for this long, and then come all at once.
 const BACKLOG: Duration = Duration::from_secs(3);
+/// Such a delay is forgotten by this many seconds a second.
+const FADING: f64 = 0.1;
 /// The most legs that are kept.
 const LEGS: usize = 256;
 
@@ -36,7 +38,7 @@ pub(super) struct Reach {
     /// When the body set out, and until when it was seen to move.
     began: Time,
     moved: Time,
-    /// The seconds of driving that the latest poses have not shown yet.
+    /// The seconds of driving that the latest poses may not have shown yet.
     owed: f64,
     has_arrived: bool,
 }
@@ -73,10 +75,10 @@ impl Reach {
         speed: f64,
         slack: f64,
     ) {
-        let owed = self
-            .driven(since, until)
-            .max(self.owed - until.since(since).as_secs_f64());
-        self.owed = (owed - from.distance(here) / speed.max(f64::EPSILON)).clamp(0.0, BACKLOG.as_secs_f64());
+        let unshown = self.driven(since, until) - from.distance(here) / speed.max(f64::EPSILON);
+        // A link that has held poses up does so again, and the poses that it still owes can come seconds later.
+        let owed = unshown.max(self.owed - FADING * until.since(since).as_secs_f64());
+        self.owed = owed.clamp(0.0, BACKLOG.as_secs_f64());
         let present = self.legs.iter().position(|leg| match *leg {
             (Some(line), Passage::Line(leeway)) => is_on(here, line, leeway + slack),
             (Some([start, _]), Passage::Ride) => here.distance(start) <= slack,
@@ -112,7 +114,11 @@ impl Reach {
             from.distance(to) <= slack + FASTEST * speed * seconds,
         );
         self.legs.iter().any(|leg| match *leg {
-            (Some([start, end]), Passage::Ride) => from.distance(start) <= slack && to.distance(end) <= slack,
+            (Some([start, end]), Passage::Ride) => {
+                let rides = |start, end| from.distance(start) <= slack && to.distance(end) <= slack;
+                // A ride that is broken off at its very end can still lead back.
+                rides(start, end) || (rides(end, start) && !self.has_arrived && self.legs.back() == Some(leg))
+            }
             (Some([_, end]), _) if has_driven && to.distance(end) <= EXACT => true,
             (Some(line), Passage::Line(leeway)) => has_time && is_on(to, line, leeway + slack),
             (Some(_), Passage::Free) => has_time,
