@@ -194,6 +194,11 @@ impl Follower {
         self.is_on && self.claims == 0
     }
 
+    /// Whether an earlier process may have left the body elsewhere than its pose says.
+    pub(crate) const fn may_be_elsewhere(&self) -> bool {
+        self.is_unplaced() && (self.known.is_none() || self.whereabouts.has_former_floor())
+    }
+
     /// Where the robot is to stand for its goal.
     pub(crate) fn stop(&self) -> Option<Point> {
         self.target()?.vertex

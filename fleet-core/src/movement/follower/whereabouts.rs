@@ -52,6 +52,10 @@ impl Whereabouts {
         self.tolerance.0
     }
 
+    pub(super) const fn has_former_floor(&self) -> bool {
+        self.former.is_some()
+    }
+
     pub(super) const fn has_held(&self) -> bool {
         self.has_held
     }

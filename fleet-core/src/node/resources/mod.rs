@@ -191,7 +191,7 @@ impl Parts<'_> {
             return;
         }
         self.extensions.resources.drop_outdated(cx);
-        self.extensions.resources.reporter.is_unplaced = self.extensions.movement.follower.is_unplaced();
+        self.extensions.resources.reporter.is_unplaced = self.extensions.movement.follower.may_be_elsewhere();
         self.step_requests(is_admitted, cx);
         if let Some(coordinator) = self.coordinator.as_ref().filter(|_| is_admitted) {
             let Resources {
