@@ -63,6 +63,12 @@ fn the_roadmap_of_an_occupancy_map_is_made_for_the_stated_room() {
         ("hall.yaml", "robot.radius = 0.4", 0.65),
         ("hall.yaml", "robot.radius = 0.1", 0.5),
         ("hall.yaml", "robot = { id = 'truck', radius = 0.4 }", 0.5),
+        ("hall.yaml", "robot = { id = 'truck', pose_error = 0.1 }", 0.5),
+        (
+            "hall.yaml",
+            "robot.radius = 0.9\ntraffic.reach = 0.01\nchargers = [[-4.25, 0.25]]",
+            0.5,
+        ),
         ("tower.site.json", "robot.pose_error = 0.05", 0.5),
     ] {
         let site = settings(text)

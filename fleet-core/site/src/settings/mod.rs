@@ -111,9 +111,10 @@ impl Settings {
             // A wrong value must be refused under the key that has it.
             file.robot.footprint(Footprint::new())?;
             // One large robot that is a witness must not close the narrow aisles to all others.
-            let radius_of_all = file.robot.radius.filter(|_| file.robot.id.is_none());
-            traffic.roadmap_radius = traffic.roadmap_radius.or(radius_of_all);
-            traffic.roadmap_pose_error = traffic.roadmap_pose_error.or(file.robot.pose_error);
+            if file.robot.id.is_none() {
+                traffic.roadmap_radius = traffic.roadmap_radius.or(file.robot.radius);
+                traffic.roadmap_pose_error = traffic.roadmap_pose_error.or(file.robot.pose_error);
+            }
         }
         let zone = moment::zone(file.zone.as_deref()).map_err(|error| Wrong::new("zone", error))?;
         let assumed = file.link.assumed.filter(|_| file.timing.lease.is_none());
@@ -201,16 +202,29 @@ impl Settings {
             return Ok(None);
         };
         let no_map = || Wrong::new("traffic", "needs a map: set `map`, or give --map");
-        let (rules, config) = (table.rules(map.ok_or_else(no_map)?)?, &self.config);
+        let map = map.ok_or_else(no_map)?;
+        let rules = self.checked_rules(table, map).or_else(|wrong| {
+            // The place may be meant for smaller robots. The remarks name those that the stated size cuts off.
+            let mut plain = table.clone();
+            match plain.roadmap_radius.take().or(plain.roadmap_pose_error.take()) {
+                Some(_) => self.checked_rules(&plain, map),
+                None => Err(wrong),
+            }
+        })?;
+        Ok(Some(
+            rules.with_footprints(&[self.robot.footprint(Footprint::new())?]),
+        ))
+    }
+
+    fn checked_rules(&self, table: &TrafficTable, map: &SiteMap) -> Result<SiteRules, Wrong> {
+        let (rules, config) = (table.rules(map)?, &self.config);
         for (key, places) in [("chargers", &config.chargers), ("refuges", &config.refuges)] {
             for (k, place) in places.iter().enumerate() {
                 let wrong = |error| Wrong::new(format!("{key}[{k}]"), error);
                 rules.check_stop(*place).map_err(wrong)?;
             }
         }
-        Ok(Some(
-            rules.with_footprints(&[self.robot.footprint(Footprint::new())?]),
-        ))
+        Ok(rules)
     }
 
     /// Checks that robots can be at the chargers and refuges.
