@@ -205,3 +205,22 @@ fn a_ring_of_moves_waits_in_a_circle() {
 fn without_the_escort_some_robots_never_arrive() {
     search(Bug::NoEscort, "T3", storm);
 }
+
+#[test]
+fn robots_get_out_of_a_bay_and_of_a_lift() {
+    let scale = Scale {
+        robots: 3,
+        tasks: 4,
+        ..SMALL
+    };
+    for (seed, case) in [
+        (261, "another robot stands in the bay, beside the roadmap"),
+        (256, "a ride is broken off at its very end"),
+    ] {
+        assert_eq!(
+            FloorStorm::draw(seed, scale).run(&mut ()).violation,
+            None,
+            "{case}"
+        );
+    }
+}

@@ -98,7 +98,7 @@ fn a_station_may_have_one_way_in_for_loaded_vehicles_and_one_out_for_empty_ones(
 
 #[test]
 fn a_stitching_node_is_sent_again_with_its_actions() {
-    let mut layout = ladder(2.0, &[1]);
+    let mut layout = ladder(5.0, &[1]);
     for id in ["c0r1", "c1r1"] {
         rules(&mut layout, id)["actions"] =
             json!([{ "actionType": "door", "requirementType": "REQUIRED", "blockingType": "NONE" }]);

@@ -306,7 +306,9 @@ impl Dispatcher {
         if router.is_cut_off(slot) {
             return Some(Hindrance::CutOff);
         }
-        let is_jammed = stop.is_some() && taken.is_none() && failures > 0 && !planted::is(Bug::NoEscort);
+        // One from a queue must use its turn at once.
+        let is_due = failures > 0 || router.trips[slot].queued_since.is_some();
+        let is_jammed = stop.is_some() && taken.is_none() && is_due && !planted::is(Bug::NoEscort);
         let outcome = is_jammed.then(|| self.jams.solve(slot, router));
         Some(if outcome == Some(Outcome::NoRoom) {
             Hindrance::NoRoom

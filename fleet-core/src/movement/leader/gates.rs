@@ -28,10 +28,10 @@ const GROUP: u32 = 10;
 pub(super) struct Groups(SortedMap<Gate, [u32; 2]>);
 
 impl Groups {
-    /// The gate has admitted the robot in `slot`, which has waited `since` a time.
-    pub(super) fn note(&mut self, gate: Gate, (slot, since): (usize, f64), trips: &[Trip]) {
-        match queue(gate, trips).any(|(.., other)| other < since) {
-            true => self.0.entry(gate).or_default()[usize::from(trips[slot].is_urgent())] += 1,
+    /// The gate has admitted the robot of this `trip`, which perhaps `overtakes` an older one.
+    pub(super) fn note(&mut self, gate: Gate, trip: &Trip, overtakes: bool) {
+        match overtakes {
+            true => self.0.entry(gate).or_default()[usize::from(trip.is_urgent())] += 1,
             false => _ = self.0.remove(&gate),
         }
     }

@@ -45,6 +45,8 @@ pub(super) struct Grants<'a> {
     sizes: SortedMap<RobotId, Size>,
     /// The lines by which robots count as in a zone. Empty without zones.
     counted: Vec<(RobotId, Line)>,
+    /// The places of the robots that stand adrift, and so count in no zone.
+    adrift: Vec<(RobotId, Line)>,
 }
 
 impl Applicant {
@@ -68,6 +70,7 @@ impl<'a> Grants<'a> {
             squares: Squares::new(2.0 * rules.usual_lane, table.bases.len()),
             sizes: sizes.filter(|(_, size)| size.pose_error > 0).collect(),
             counted: Vec::new(),
+            adrift: Vec::new(),
         };
         for (robot, base) in table.holders() {
             let what = if base.steps.is_empty() {
@@ -84,6 +87,8 @@ impl<'a> Grants<'a> {
             }
             let counted = base.counted_lines().take_while(|_| has_zones);
             grants.counted.extend(counted.map(|line| (robot, line)));
+            let adrift = base.lines().take(usize::from(has_zones && base.last() == 0));
+            grants.adrift.extend(adrift.map(|line| (robot, line)));
             let tracked = robots.get(&robot);
             let radius = tracked.map_or(base.radius(), |tracked| tracked.planned_radius(base, kinds));
             base.tip()
@@ -132,7 +137,9 @@ impl<'a> Grants<'a> {
         let mut zones = self.kinds.zones.all.iter();
         zones.any(|zone| {
             let is_other = |(other, line): &(RobotId, Line)| *other != robot && zone.is_touched(*line);
-            !zone.is_shared() && zone.is_touched([point; 2]) && self.counted.iter().any(is_other)
+            !zone.is_shared()
+                && zone.is_touched([point; 2])
+                && self.counted.iter().chain(&self.adrift).any(is_other)
         })
     }
 

@@ -268,7 +268,7 @@ pub(super) fn book(slot: usize, lanes: &[(usize, u32)], router: &mut Router) -> 
         if let Some(work) = work.filter(|work| work.dock == 0.0) {
             let timing = booking.body.gait.standing(work.seconds.unwrap_or(0.0));
             way.push(Move::stand(Action::Work, end, booking.body.radius, zones).timed(time + 1.0, timing));
-            trip.state = State::Travelling(router.now);
+            (trip.state, trip.queued_since) = (State::Travelling(router.now), None);
         }
         way.push(booking.rest(end, time + 1.0, zones));
         router.timetable.book(mover, way, false);

@@ -11,6 +11,7 @@ use crate::movement::message::{ClaimId, Intent, Report};
 use crate::movement::rules::Rules;
 use crate::movement::table::{Base, Position};
 use crate::place::Point;
+use crate::planted::{self, Bug};
 use crate::sorted::SortedMap;
 use crate::time::Time;
 use crate::travel;
@@ -157,6 +158,9 @@ impl Tracked {
 
     /// The radius that other robots' plans keep from its line.
     pub(super) fn planned_radius(&self, base: &Base, kinds: &Kinds) -> f64 {
+        if planted::is(Bug::OneSize) {
+            return kinds.radius(0);
+        }
         self.kind
             .map_or(0.0, |kind| kinds.radius(kind))
             .max(base.radius())

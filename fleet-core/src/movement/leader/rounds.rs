@@ -8,7 +8,6 @@ use super::grants::{Applicant, Grants, Reason};
 use super::robots::Robots;
 use super::router::Router;
 use super::squares::Capsule;
-use super::watch::OVERDUE;
 use crate::context::Context;
 use crate::movement::roadmap::distance;
 use crate::movement::table::Table;
@@ -128,7 +127,7 @@ fn leeway(slot: usize, next: &Move, wanted: f64, router: &Router) -> f64 {
         };
         let near = router
             .timetable
-            .planned_near(slot, reach, next.end() + OVERDUE / 2.0)
+            .planned_near(slot, reach, next.end() + router.timetable[slot].body.gait.tail())
             .into_iter();
         near.map(move |other| (distance(own.line, other.line) - own.radius - other.radius) / 2.0)
     });

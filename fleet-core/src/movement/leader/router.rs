@@ -120,6 +120,12 @@ impl Router {
             .filter(|_| others.any(|(_, it)| it.body.is_fixed || it.plans(Action::Work)))
     }
 
+    /// Whether the robot would gain by its turn at `gate`.
+    fn can_use(&self, slot: usize, gate: Gate) -> bool {
+        self.taken_stop(slot)
+            .is_none_or(|vertex| self.layout[vertex].gate != gate)
+    }
+
     /// Estimates all times anew. Returns the robots that wait in a circle.
     pub(super) fn estimate(&mut self) -> Vec<usize> {
         self.work += self.timetable.size() / PER_LEG / 4;
@@ -374,10 +380,7 @@ impl Router {
     pub(super) fn next_at(&mut self, gate: Gate) -> Option<usize> {
         let waiting: Vec<_> = queue(gate, &self.trips).collect();
         let arrival = |(slot, visit, _): (usize, Visit, f64)| {
-            if self
-                .taken_stop(slot)
-                .is_some_and(|vertex| self.layout[vertex].gate == gate)
-            {
+            if !self.can_use(slot, gate) {
                 return None;
             }
 
@@ -403,9 +406,10 @@ impl Router {
         if let State::Queued(visit, since) =
             core::mem::replace(&mut self.trips[slot].state, State::Unrouted(0))
         {
-            self.groups.note(visit.gate, (slot, since), &self.trips);
+            let overtakes = queue(visit.gate, &self.trips)
+                .any(|(other, _, age)| age < since && self.can_use(other, visit.gate));
+            self.groups.note(visit.gate, &self.trips[slot], overtakes);
             self.trips[slot].admitted.push(visit.gate);
-            self.trips[slot].queued_since = None;
         }
     }
 
@@ -518,6 +522,16 @@ impl Router {
                 let late = if delay > DELAYS[0] { booked } else { &[] };
                 self.delay(&[late, &[slot]].concat(), delay);
                 if let Some(way) = self.find(&seeker, aim, false, f64::INFINITY) {
+                    let jumps_queue = |visit: &Visit| {
+                        !self.trips[slot].admitted.contains(&visit.gate)
+                            && queue(visit.gate, &self.trips).next().is_some()
+                    };
+                    if may_give_up
+                        && matches!(aim, Aim::Errand(_))
+                        && self.visits(slot, &way).iter().any(jumps_queue)
+                    {
+                        break;
+                    }
                     let others = self.in_the_way(&seeker, &way);
                     self.book(slot, aim, way, &others);
                     return Some(others);

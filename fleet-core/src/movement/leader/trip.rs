@@ -80,7 +80,7 @@ pub(super) struct Trip {
     /// The gates that have admitted it on this errand, and how often it has lost its way to another robot.
     pub(super) admitted: Vec<Gate>,
     pub(super) displaced: u32,
-    /// Since when it has queued without being admitted. A new errand does not cost it that age.
+    /// Since when it has queued without getting its way. A new errand does not cost it that age.
     pub(super) queued_since: Option<f64>,
     /// Its least distance from its stop, and how often it has lost its way since then.
     nearest: f64,
