@@ -208,11 +208,13 @@ impl Timetable {
 
     /// A robot that has yet to drive something before this one's next move.
     pub(super) fn ahead_of(&self, slot: usize) -> Option<usize> {
+        let counts =
+            |(other, k): &(usize, usize)| *k >= self[*other].granted || !planted::is(Bug::MissingConflict);
         self[slot]
             .next()?
             .after
             .iter()
-            .find_map(|id| Some(self.find(*id)?.0))
+            .find_map(|id| Some(self.find(*id).filter(counts)?.0))
     }
 
     /// Each robot that waits for a move of another, with that one's slot and the place of the move.
