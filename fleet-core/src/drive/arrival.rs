@@ -7,6 +7,7 @@ use super::course::Course;
 use super::state::BodyState;
 use crate::movement::Way;
 use crate::place::{Place, Point};
+use crate::time::Time;
 
 /// A body within this many radians of a heading faces it.
 const FACING: f64 = 0.1;
@@ -25,7 +26,9 @@ pub(super) struct Arrival {
     /// Whether the robot has been without its room since, and whether its own body was the cause.
     has_lost_room: bool,
     has_strayed: bool,
+    /// How often its work was halted for that, and when last.
     strays: u32,
+    halted: Option<Time>,
 }
 
 /// By how many metres a body has missed the end of a drive without traffic control, if it has.
@@ -78,15 +81,22 @@ impl Arrival {
     }
 
     /// Returns whether a body that works `here` must be halted. Noise at the edge of its room only costs a new claim.
-    pub(super) fn has_left(&mut self, here: Option<Point>, course: &Course) -> bool {
+    pub(super) fn has_left(&mut self, now: Time, here: Option<Point>, course: &Course) -> bool {
         self.has_lost_room |= course.lacks_room();
         self.has_strayed |= course.way() == Some(&Way::Strayed);
         let is_far = self
             .post
             .zip(here)
             .is_some_and(|((post, play), here)| here.distance(post) >= play);
-        self.strays += u32::from(self.has_strayed && is_far);
+        if self.has_strayed && is_far {
+            (self.strays, self.halted) = (self.strays + 1, Some(now));
+        }
         self.has_lost_room && is_far
+    }
+
+    /// Whether the body's work was halted just `now`, because it has strayed. The robot may have new floor already.
+    pub(super) fn has_just_strayed(&self, now: Time) -> bool {
+        self.halted == Some(now)
     }
 
     pub(super) const fn keeps_leaving(&self) -> bool {

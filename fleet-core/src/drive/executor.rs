@@ -187,6 +187,7 @@ impl<B: Body> Executor<B> {
         let has_wrong_load = !self.doubts.is_unsafe() && self.load.mismatch(self.stepped).is_some();
         match self.doubts.get() {
             Some(Standstill::Safety) if has_wrong_load => Some(Standstill::Load),
+            None if self.arrival.has_just_strayed(self.stepped) => Some(Standstill::OffWay),
             doubt => doubt.or(self.course.standstill(self.stage)),
         }
     }
@@ -403,7 +404,13 @@ impl<B: Body> Executor<B> {
             Stage::Drive { .. } if way.is_some() || (has_new_resources && is_drive_barred) => self.halt(),
             Stage::Follow { .. } if !self.trip.lines().are_part_of(way) => self.halt(),
             Stage::Turn | Stage::AtStop(..) if self.course.lacks_room() => self.halt(),
-            Stage::Work if self.arrival.has_left(self.machine.here(), &self.course) => self.halt(),
+            Stage::Work
+                if self
+                    .arrival
+                    .has_left(self.stepped, self.machine.here(), &self.course) =>
+            {
+                self.halt()
+            }
             Stage::Rest if matches!(way, Some(Way::Drive(_) | Way::Resource(_))) => self.stage = Stage::Ask,
             // The node's last answer on the way may be for other resources than it has now.
             Stage::Rest | Stage::Wait(_) if has_new_resources => self.stage = Stage::Ask,

@@ -1,7 +1,7 @@
 //! A body at its stop faces the heading, and stays in its room.
 
 use fleet_core::Task;
-use fleet_core::drive::Notice;
+use fleet_core::drive::{Notice, Standstill};
 
 use super::rig::{Cart, Site, config, task};
 use super::traffic::corridor;
@@ -51,6 +51,21 @@ fn work_is_halted_when_the_body_leaves_its_room_and_fails_if_that_goes_on() {
         |notice: &Notice| matches!(notice, Notice::Failed(why) if why.contains("leaves its room"));
     assert!(site.cart(0).notices.iter().any(has_failed) && !site.is_done(1));
     assert_eq!(site.cart(0).worked_at[..3], [5.0; 3]);
+}
+
+#[test]
+fn halted_work_has_its_reason_also_if_the_robot_has_new_floor_by_then() {
+    // It begins beside its stop. So it leaves its room, and claims another, well before it is too far from its work.
+    let mut site = corridor([Cart::at(2.07)], 1);
+    site.submit(task(1, &[2.0]));
+    site.until("it works", |site| site.cart(0).works());
+    site.cart_mut(0).x = 2.17;
+    (0..5).for_each(|_| site.tick());
+    assert!(site.cart(0).works());
+    site.cart_mut(0).x = 2.24;
+    site.tick();
+    assert!(!site.cart(0).works());
+    assert_eq!(site.robots[0].pilot.standstill(), Some(Standstill::OffWay));
 }
 
 #[test]

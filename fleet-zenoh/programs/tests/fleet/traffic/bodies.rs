@@ -238,9 +238,6 @@ fn work_is_halted_when_the_body_leaves_its_room() {
     let site = Site::open("bodies-roam");
     site.b.body().roam = 0.2;
     site.send("work", "b", B, 6.0);
-    site.b
-        .until("the work ends", |b| b.count("halt") + b.worked.len() > 0);
-    site.b.body().roam = 0.0;
     site.until_done("work");
     assert!(distance(site.b.body().worked[0], B) < 0.15);
     assert!(

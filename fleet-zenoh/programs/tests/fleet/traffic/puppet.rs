@@ -27,7 +27,7 @@ pub(super) struct Body {
     pub(super) at: [f64; 2],
     /// The error of its pose.
     pub(super) bias: [f64; 2],
-    /// Metres a second along y, while it works.
+    /// Metres a second along y, until its next work ends.
     pub(super) roam: f64,
     /// It ends each drive this many metres early.
     pub(super) short: f64,
@@ -103,6 +103,9 @@ impl Body {
             }
         };
         self.open = None;
+        if open["do"] == "work" {
+            self.roam = 0.0;
+        }
         Some(json!({"id": open["id"], "is": end, "load": self.load}))
     }
 
