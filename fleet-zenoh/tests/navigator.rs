@@ -322,6 +322,11 @@ fn a_robot_whose_server_is_silent_may_move_until_one_says_that_its_goal_has_ende
         first.tells(id, 1.0, 2.0);
         navigator.pose().is_some()
     });
+    // Feedback that is still on its way would be a sign of life. It comes in order.
+    first.tells(id, 1.0, 2.5);
+    until("its last feedback is read", || {
+        navigator.pose().is_some_and(|pose| pose.position.y == 2.5)
+    });
     navigator.stop(Instant::now());
     assert_eq!(navigator.look(Instant::now() + LONG * 2), Drive::Idle);
     assert!(navigator.may_move());
