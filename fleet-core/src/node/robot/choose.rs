@@ -35,11 +35,16 @@ impl<'a> Chooser<'a> {
 }
 
 impl Robot for Chooser<'_> {
-    fn claims(&self) -> Claims {
-        let claims = self.work.tasks().claims();
-        claims
-            .map(|claim| (claim.task, (claim.epoch, claim.leased)))
-            .collect()
+    fn new_claims(&self, known: &Claims) -> Option<Claims> {
+        let claims = || {
+            self.work
+                .tasks()
+                .claims()
+                .map(|claim| (claim.task, (claim.epoch, claim.leased)))
+        };
+        claims()
+            .ne(known.iter().map(|(task, claim)| (*task, *claim)))
+            .then(|| claims().collect())
     }
 
     fn take_refusals(&mut self) -> SortedMap<TaskId, Refusal> {

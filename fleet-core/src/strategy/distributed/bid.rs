@@ -28,8 +28,8 @@ const LOOKED_AT: usize = 16;
 
 /// The robot on this node, as far as it is needed here.
 pub(crate) trait Robot {
-    /// What it claims or owns.
-    fn claims(&self) -> Claims;
+    /// What it claims or owns. `None` if all is as `known`.
+    fn new_claims(&self, known: &Claims) -> Option<Claims>;
     /// What was refused to it since it was last asked, and why.
     fn take_refusals(&mut self) -> SortedMap<TaskId, Refusal>;
     /// What it failed at since it was last asked.
@@ -90,9 +90,10 @@ impl Distributed {
             self.agenda.stir(cx);
         }
         self.see_briefing(robot.briefing(), cx);
-        let Some(before) = self.bidding.see_claims(robot.claims()) else {
+        let Some(claims) = robot.new_claims(self.bidding.claimed()) else {
             return;
         };
+        let before = self.bidding.see_claims(claims);
         for (task, (_, owned)) in &before {
             if !self.bidding.claims(*task) {
                 self.back_off(*task, *owned, cx);

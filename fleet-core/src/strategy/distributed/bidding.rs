@@ -106,15 +106,12 @@ impl Bidding {
         &self.claims
     }
 
-    /// Takes what the robot claims now. If that is news, returns what it claimed before.
-    pub(super) fn see_claims(&mut self, claims: Claims) -> Option<Claims> {
-        if claims == self.claims {
-            return None;
-        }
+    /// Takes what the robot claims now, and returns what it claimed before.
+    pub(super) fn see_claims(&mut self, claims: Claims) -> Claims {
         if !claims.keys().eq(self.claims.keys()) {
             self.planned = None;
         }
-        Some(core::mem::replace(&mut self.claims, claims))
+        core::mem::replace(&mut self.claims, claims)
     }
 
     /// The next claim of a task has to be above `epoch`.

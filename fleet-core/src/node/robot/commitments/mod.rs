@@ -640,22 +640,24 @@ impl Commitments {
             let Some(task) = own.commitment.task() else {
                 continue;
             };
-            if let Some(epoch) = tasks.owned(task, cx.now.time).filter(|_| own.is_held) {
+            if own.is_held
+                && let Some(epoch) = tasks.owned(task, cx.now.time)
+            {
                 own.taken_since.take_if(|_| tasks.was_granted(task));
                 self.change(index, here, cx, |report| {
                     (report.epoch, report.left) = (epoch, None)
                 });
-            } else if own.waits() && own.commitment.goes_on() && !own.may_go_on() {
+            } else if own.commitment.goes_on() && own.waits() && !own.may_go_on() {
                 let why = match own.is_in_doubt() {
                     true => News::Failed(IN_DOUBT.to_string()),
                     false => News::Forfeited(Forfeit::Forgotten),
                 };
                 self.change(index, here, cx, |report| report.left = Some(why));
-            } else if own.waits() && own.commitment.report.left.is_none() {
+            } else if own.commitment.report.left.is_none() && own.waits() {
                 // The robot has restarted, and may not be able to go on. Until it does, its load is stranded.
                 let why = News::Forfeited(Forfeit::LeaseLost);
                 self.change(index, here, cx, |report| report.left = Some(why));
-            } else if own.is_over() && !own.commitment.is_cleared && own.commitment.report.load != Load::ZERO
+            } else if own.commitment.report.load != Load::ZERO && !own.commitment.is_cleared && own.is_over()
             {
                 // The task has put down what earlier tasks had left on the robot.
                 let load = own.commitment.report.load;
