@@ -12,3 +12,4 @@ mod queues;
 mod room;
 mod stations;
 mod storms;
+mod zones;

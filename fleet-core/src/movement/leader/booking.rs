@@ -140,6 +140,11 @@ impl Booking {
         self.planned().any(|planned| planned.action == action)
     }
 
+    /// Whether move `k` is the rest at the end.
+    pub(super) fn is_last(&self, k: usize) -> bool {
+        k + 1 == self.moves.len()
+    }
+
     /// Where the robot will rest.
     pub(super) fn end(&self) -> Option<Position> {
         Some(self.moves.back()?.step.end)

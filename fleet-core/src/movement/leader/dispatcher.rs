@@ -211,8 +211,7 @@ impl Dispatcher {
     fn stranded(&self) -> SortedSet<(usize, usize)> {
         let timetable = &self.router.timetable;
         let stays = |slot: usize, k: usize| {
-            timetable[slot].body.is_fixed
-                || (!timetable[slot].moves_on && k + 1 == timetable[slot].moves.len())
+            timetable[slot].body.is_fixed || (!timetable[slot].moves_on && timetable[slot].is_last(k))
         };
         timetable
             .waits()
@@ -318,20 +317,8 @@ impl Dispatcher {
     }
 
     fn serve_gates(&mut self, robots: &mut Robots) {
-        let gate = |trip: &Trip| {
-            if let State::Queued(visit, _) = trip.state {
-                Some(visit.gate)
-            } else {
-                None
-            }
-        };
-        for gate in self
-            .router
-            .trips
-            .iter()
-            .filter_map(gate)
-            .collect::<SortedSet<Gate>>()
-        {
+        let gates: SortedSet<Gate> = self.router.trips.iter().filter_map(Trip::awaited_gate).collect();
+        for gate in gates {
             let mut served = SortedSet::new();
             while self.router.work < WORK
                 && let Some(slot) = self.router.next_at(gate).filter(|slot| served.insert(*slot))

@@ -3,7 +3,7 @@
 //! Times are those of the body's *stopping point*, which runs its braking distance ahead. That point needs each grant on
 //! time, and goes on at full speed after a wait. So only a corner adds to the time of a way.
 
-use crate::movement::roadmap::Line;
+use crate::movement::roadmap::{Floor, Line, Roadmap};
 
 /// A body drives through a bend of up to this many radians.
 const BEND: f64 = 0.18;
@@ -119,6 +119,15 @@ impl Gait {
             (timing.driving, last) = (timing.driving + corner.pause + corner.turning, next);
         }
         (timing, last)
+    }
+
+    /// The same for a whole `lane`, within its speed limit.
+    pub(super) fn on_lane(&self, before: Direction, lane: u32, roadmap: &Roadmap) -> (Timing, Direction) {
+        self.along(
+            before,
+            roadmap.lines(Floor::Lane(lane)),
+            roadmap.lane(lane).length_at(self.speed),
+        )
     }
 
     /// A stand of these `seconds`.

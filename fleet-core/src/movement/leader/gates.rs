@@ -18,7 +18,7 @@ use super::trip::{State, Trip, Visit};
 use crate::movement::zones::Zones;
 use crate::sorted::{Sort, SortedMap};
 
-/// A gate admits a robot that will have to wait at most this many seconds before it.
+/// A turn is due this many seconds before it comes. The gate then admits its robot.
 const EARLY: f64 = 8.0;
 /// This many robots go before the one that has waited longest, and as many urgent ones.
 const GROUP: u32 = 10;
@@ -156,8 +156,23 @@ impl Gates<'_> {
 
     /// Whether the `visitors` of a zone leave no room for the robot in `slot`.
     fn is_full(&self, gate: Gate, slot: usize, visitors: &[(usize, Visit)]) -> bool {
-        matches!(gate, Gate::Zone(zone) if visitors.len() >= self.zones.all[zone as usize].capacity)
-            && visitors.iter().all(|(other, _)| *other != slot)
+        let Gate::Zone(zone) = gate else { return false };
+        let is_outside = |slot: usize| visitors.iter().all(|(other, _)| *other != slot);
+        // Two busy zones in a row may never have room at once. So one keeps a place while an older robot waits for the other.
+        let age = (self.trips[slot].queued_since.unwrap_or(f64::INFINITY), slot);
+        let keeps_place = |(other, trip): (usize, &Trip)| {
+            matches!(trip.state, State::Queued(Visit { gate: Gate::Zone(_), .. }, since) if (since, other) < age)
+                && trip.can_drive
+                && trip.admitted.contains(&gate)
+                && is_outside(other)
+        };
+        let kept = usize::from(self.trips.iter().enumerate().any(keeps_place));
+        is_outside(slot) && visitors.len() + kept >= self.zones.all[zone as usize].capacity
+    }
+
+    /// Whether a robot that comes at some `time` may go before an `other` one. No urgency takes a `turn` that is due by then.
+    pub(super) fn may_take_turn(&self, (slot, time): (usize, f64), (other, turn): (usize, f64)) -> bool {
+        self.trips[slot].outranks(&self.trips[other]) && turn > time + EARLY
     }
 
     /// When a robot can enter that is at the gate at this `time`.
@@ -169,14 +184,10 @@ impl Gates<'_> {
                 time
             };
         }
-        // An urgent robot takes the turns of those that would come after its arrival.
-        let arrival = time;
-        let gives_way = |other: usize, its: &Visit| {
-            self.trips[slot].outranks(&self.trips[other]) && its.span[0] > arrival + EARLY
-        };
+        let own = (slot, time);
         for (_, other) in visitors
             .iter()
-            .filter(|(other, its)| *other != slot && !gives_way(*other, its))
+            .filter(|(other, its)| *other != slot && !self.may_take_turn(own, (*other, its.span[0])))
         {
             let (needs, free) = match visit.convoy.zip(other.convoy) {
                 Some(((exit, own), (its_exit, its))) if exit == its_exit => (own, other.span[0] + its),

@@ -82,7 +82,7 @@ fn pieces(slot: usize, router: &Router) -> (Vec<Piece>, Bars) {
     let mut is_awaited = alloc::vec![false; router.trips.len()];
     timetable
         .waits()
-        .for_each(|(_, (other, k))| is_awaited[other] |= k + 1 == timetable[other].moves.len());
+        .for_each(|(_, (other, k))| is_awaited[other] |= timetable[other].is_last(k));
     let others = (0..router.trips.len()).filter(|other| *other != slot && !timetable[*other].moves_on);
     for slot in [slot].into_iter().chain(others) {
         let (booking, kind) = (&timetable[slot], timetable[slot].body.kind);
@@ -239,11 +239,8 @@ pub(super) fn book(slot: usize, lanes: &[(usize, u32)], router: &mut Router) -> 
             ways.entry(slot).or_insert_with(|| drives(slot)),
             &timetable[slot].body,
         );
-        let (before, metres) = (
-            way.last().map_or(body.direction, Move::last_direction),
-            roadmap.lane(lane).length_at(body.gait.speed),
-        );
-        let (timing, _) = body.gait.along(before, roadmap.lines(Floor::Lane(lane)), metres);
+        let before = way.last().map_or(body.direction, Move::last_direction);
+        let (timing, _) = body.gait.on_lane(before, lane, roadmap);
         time += 1.0;
         way.push(
             Move::drive(

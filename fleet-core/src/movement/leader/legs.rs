@@ -92,11 +92,7 @@ impl Terrain<'_> {
         let (roadmap, gait) = (&self.kinds.rules.roadmap, &self.body.gait);
         match leg {
             Leg::Lane(lane) => {
-                let (mut timing, after) = gait.along(
-                    before,
-                    roadmap.lines(Floor::Lane(lane)),
-                    roadmap.lane(lane).length_at(gait.speed),
-                );
+                let (mut timing, after) = gait.on_lane(before, lane, roadmap);
                 // A robot stops before a resource, and asks for its lease.
                 if self
                     .layout

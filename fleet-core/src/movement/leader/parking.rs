@@ -4,10 +4,12 @@ use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 use core::time::Duration;
 
+use super::layout::Gate;
 use super::robots::Robots;
 use super::router::Router;
 use super::trip::{Errand, State, Trip};
 use crate::movement::message::Intent;
+use crate::movement::roadmap::Floor;
 use crate::movement::table::Position;
 use crate::sorted::SortedSet;
 use crate::time::Time;
@@ -54,6 +56,18 @@ pub(super) fn send_idle_robots(router: &mut Router, robots: &Robots, now: Time) 
     let crowded: Vec<u32> = tips
         .filter(|tip| kinds.zones.contain(*tip) && !hubs.insert(kinds.zones.hub(*tip)))
         .collect();
+    let awaited: SortedSet<Gate> = router.trips.iter().filter_map(Trip::awaited_gate).collect();
+    let must_be_free = |vertex: &u32| {
+        let roadmap = &kinds.rules.roadmap;
+        let metres = |other: &u32| roadmap.point(*other).distance(roadmap.point(*vertex));
+        crowded
+            .iter()
+            .any(|other| metres(other) <= FROM_A_CROWD * kinds.rules.usual_lane)
+            || layout
+                .zones(Floor::Vertex(*vertex))
+                .iter()
+                .any(|(zone, _)| awaited.contains(&Gate::Zone(*zone)))
+    };
     for slot in 0..router.trips.len() {
         let (trip, is_at_rest) = (&mut router.trips[slot], router.timetable[slot].moves.len() == 1);
         if is_at_rest && matches!(trip.state, State::Travelling(_)) && trip.stop().is_none() {
@@ -70,7 +84,7 @@ pub(super) fn send_idle_robots(router: &mut Router, robots: &Robots, now: Time) 
         };
         if let Some(place) = choose(
             (router, tracked.kind.unwrap_or(0)),
-            &crowded,
+            &must_be_free,
             here,
             now.since(tracked.since),
             &taken,
@@ -86,23 +100,17 @@ pub(super) fn send_idle_robots(router: &mut Router, robots: &Robots, now: Time) 
 }
 
 /// The vertex to which an idle robot of this `kind` on `here` should go, if any. `taken` has those that other robots stand on or
-/// go to, and `crowded` those of robots that share a zone for one.
+/// go to. No robot parks on one that `must_be_free`.
 fn choose(
     (Router { kinds, layout, .. }, kind): (&Router, u8),
-    crowded: &[u32],
+    must_be_free: &dyn Fn(&u32) -> bool,
     here: u32,
     idle: Duration,
     taken: &SortedSet<u32>,
 ) -> Option<u32> {
     let (rules, roadmap) = (&kinds.rules, &kinds.rules.roadmap);
-    let is_by_crowd = |vertex: &u32| {
-        let metres = |other: &u32| roadmap.point(*other).distance(roadmap.point(*vertex));
-        crowded
-            .iter()
-            .any(|other| metres(other) <= FROM_A_CROWD * rules.usual_lane)
-    };
-    let is_station = |vertex: &u32| rules.stations.binary_search(vertex).is_ok() || is_by_crowd(vertex);
-    let is_parked = rules.parking.binary_search(&here).is_ok() && !is_by_crowd(&here);
+    let is_station = |vertex: &u32| rules.stations.binary_search(vertex).is_ok() || must_be_free(vertex);
+    let is_parked = rules.parking.binary_search(&here).is_ok() && !must_be_free(&here);
     if is_parked || (idle < LINGER && !is_station(&here)) {
         return None;
     }
@@ -112,7 +120,7 @@ fn choose(
         .parking
         .iter()
         .copied()
-        .filter(|vertex| !taken.contains(vertex) && has_room(vertex) && !is_by_crowd(vertex))
+        .filter(|vertex| !taken.contains(vertex) && has_room(vertex) && !must_be_free(vertex))
         .filter(|vertex| !kinds.separates(kind, [here, *vertex]));
     let nearest = free.min_by(|a, b| metres(a).total_cmp(&metres(b)));
     if nearest.is_some() || !is_station(&here) {

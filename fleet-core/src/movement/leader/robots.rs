@@ -5,6 +5,7 @@ use core::time::Duration;
 use crate::config::Config;
 use crate::context::Context;
 use crate::ids::RobotId;
+use crate::limits;
 use crate::movement::footprint::Size;
 use crate::movement::kinds::Kinds;
 use crate::movement::message::{ClaimId, Intent, Report};
@@ -188,8 +189,9 @@ impl Tracked {
 
     /// Metres a second.
     pub(super) fn speed(&self) -> f64 {
-        self.report
-            .map_or(1.0, |report| report.speed.clamp(0.01.into(), 1e3.into()).0)
+        self.report.map_or(1.0, |report| {
+            report.speed.clamp(0.01.into(), limits::SPEED.into()).0
+        })
     }
 
     /// Whether the robot cannot be expected to drive what it is granted now.

@@ -12,7 +12,7 @@ use super::layout::{Gate, Layout};
 use super::legs::{INSTANT, Terrain};
 use super::obstacles::Obstacles;
 use super::squares::Capsule;
-use super::timetable::{ALWAYS, Seeker, Timetable, Yields};
+use super::timetable::{ALWAYS, Busy, Seeker, Timetable, Yields};
 use super::trip::{Aim, State, Trip, Visit};
 use super::ways::{Way, Ways};
 use crate::movement::kinds::Kinds;
@@ -31,8 +31,6 @@ const MOST_WORK: usize = 100_000;
 const PER_LEG: usize = 16;
 /// A robot with more seconds to its gate first comes nearer. Its arrival is too uncertain to keep the gate free for it.
 const NEAR: f64 = 25.0;
-/// No robot loses its way to a more urgent one within this many seconds before its stop.
-const ARRIVING: f64 = 8.0;
 
 /// Why a robot has got no way.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -148,8 +146,8 @@ impl Router {
         self.timetable[slot].ready().max(self.now)
     }
 
-    /// The other robots that are planned over the end of this one's granted way, within these `seconds` after it.
-    fn followers(&self, slot: usize, seconds: f64) -> Vec<usize> {
+    /// When other robots are planned over the end of this one's granted way.
+    fn followers(&self, slot: usize) -> Vec<Busy> {
         let (line, mut busy) = ([self.trips[slot].tip.point; 2], Vec::new());
         let (capsule, zones) = (
             Capsule {
@@ -165,10 +163,7 @@ impl Router {
             ALWAYS,
             &mut busy,
         );
-        busy.iter()
-            .filter(|it| it.begin < self.ready(slot) + seconds)
-            .map(|it| it.slot)
-            .collect()
+        busy
     }
 
     /// Estimates the times as if these robots set out this many `seconds` late.
@@ -201,7 +196,8 @@ impl Router {
     }
 
     fn has_right_of_way(&self, slot: usize, other: usize) -> bool {
-        self.trips[slot].outranks(&self.trips[other]) && self.timetable[other].arrival() > self.now + ARRIVING
+        self.gates()
+            .may_take_turn((slot, self.now), (other, self.timetable[other].arrival()))
     }
 
     /// `asked` has what each other robot is asked to give up.
@@ -274,26 +270,29 @@ impl Router {
 
     /// Books a way for the robot's own aim, or for `another`. Returns whether it has one.
     pub(super) fn route(&mut self, slot: usize, another: Option<Aim>) -> bool {
-        let (trip, followers) = (&self.trips[slot], self.followers(slot, f64::INFINITY));
+        let (trip, followers) = (&self.trips[slot], self.followers(slot));
         let stays = trip
             .errand
             .filter(|errand| errand.stop.point == trip.tip.point)
             .and_then(|errand| errand.work?.seconds);
         let (stays, neighbours) = (stays.unwrap_or(0.0), self.keep_neighbours(slot));
+        let is_followed_closely = followers
+            .iter()
+            .any(|it| it.begin < self.ready(slot) + stays + DELAYS[1]);
         let (mut result, mut has_delayed) = (Err(Failure::NoWay), false);
         for (round, delay) in DELAYS.into_iter().enumerate() {
             if result.is_ok() || (round > 0 && followers.is_empty()) {
                 break;
             }
-            if round > 0 || !neighbours.is_empty() || !self.followers(slot, stays + DELAYS[1]).is_empty() {
+            if round > 0 || !neighbours.is_empty() || is_followed_closely {
                 self.delay(&[slot], stays + delay);
                 has_delayed = true;
             }
             let mut last = None;
             for most in [Yields::Way, Yields::Place, Yields::Nothing] {
                 let seeker = self.seeker(slot, |other| {
-                    let goes_first =
-                        self.has_right_of_way(slot, other) || (round > 0 && followers.contains(&other));
+                    let goes_first = self.has_right_of_way(slot, other)
+                        || (round > 0 && followers.iter().any(|it| it.slot == other));
                     most.min(if goes_first { Yields::Way } else { Yields::Place })
                 });
                 if last.is_none()
@@ -338,19 +337,18 @@ impl Router {
     fn attempt(&mut self, seeker: &Seeker, another: Option<Aim>) -> Result<(), Failure> {
         let (slot, before) = (seeker.slot, self.trips[seeker.slot].state);
         let own = self.trips[slot].errand.map_or(Aim::Aside, Aim::Errand);
-        let (mut aim, mut refused) = (another.unwrap_or(own), Vec::new());
+        let (mut aim, mut refusals) = (another.unwrap_or(own), 0);
         let result = loop {
             // The way to a place before one gate can lead through another.
-            let may_queue = another.is_none() && aim != Aim::Aside && refused.len() < 3;
+            let may_queue = another.is_none() && aim != Aim::Aside && refusals < 3;
             let Some(way) = self.find(seeker, aim, may_queue, f64::INFINITY) else {
                 break Err(Failure::NoWay);
             };
             let mut visits = self.visits(slot, &way).into_iter().filter(|_| may_queue);
-            match visits.find(|visit| !self.ask(slot, *visit)) {
-                Some(visit) => refused.push(visit.gate),
-                None => break self.book_with_helpers(seeker, aim, way),
+            if visits.all(|visit| self.ask(slot, visit)) {
+                break self.book_with_helpers(seeker, aim, way);
             }
-            aim = self.trips[slot].aim();
+            (aim, refusals) = (self.trips[slot].aim(), refusals + 1);
         };
         if result.is_err() {
             self.trips[slot].state = before;

@@ -288,8 +288,7 @@ impl Timetable {
     ) {
         let counts = |&(slot, k): &(usize, usize)| {
             let booking = &self[slot];
-            let is_over =
-                k + 1 < booking.moves.len() && !booking.body.is_fixed && booking.release(k) <= span[0];
+            let is_over = !booking.is_last(k) && !booking.body.is_fixed && booking.release(k) <= span[0];
             slot != seeker.slot && !is_over && (k <= booking.granted || booking.moves[k - 1].start < span[1])
         };
         self.marks.near(capsule, |mark| {
@@ -316,7 +315,6 @@ impl Timetable {
         (slot, k): (usize, usize),
         yields: Yields,
         while_waiting: bool,
-
         found: &mut Vec<Busy>,
     ) {
         let (booking, [ever, never]) = (&self[slot], ALWAYS);

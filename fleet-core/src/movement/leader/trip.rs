@@ -103,7 +103,6 @@ impl Trip {
             queued_since: None,
             nearest: f64::INFINITY,
             setbacks: 0,
-
             searched: f64::NEG_INFINITY,
         }
     }
@@ -136,6 +135,13 @@ impl Trip {
             (State::Queued(visit, _), _) => Aim::Wait(visit.entrance),
             (State::Unrouted(_) | State::Travelling(_), Some(errand)) => Aim::Errand(errand),
             _ => Aim::Aside,
+        }
+    }
+
+    pub(super) const fn awaited_gate(&self) -> Option<Gate> {
+        match self.state {
+            State::Queued(visit, _) => Some(visit.gate),
+            _ => None,
         }
     }
 
