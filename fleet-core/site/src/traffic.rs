@@ -114,7 +114,23 @@ impl TrafficTable {
     /// Names the field that is wrong.
     pub fn roadmap(&self, map: &SiteMap) -> Result<SiteRoadmap, Wrong> {
         let (plain, wider) = self.rooms(map)?;
-        self.roadmap_for(map, wider.unwrap_or(plain))
+        let roadmap = self.roadmap_for(map, wider.unwrap_or(plain))?;
+        Ok(roadmap.through_places().map_err(no_roadmap)?.unwrap_or(roadmap))
+    }
+
+    /// The [`roadmap`](Self::roadmap), and the plain one if that differs. Witnesses compare the plain one, since each can derive
+    /// it, whatever its build and its table `[robot]`.
+    fn roadmaps(&self, map: &SiteMap) -> Result<(SiteRoadmap, Option<SiteRoadmap>), Wrong> {
+        let (room, wider) = self.rooms(map)?;
+        let plain = self.roadmap_for(map, room)?;
+        let better = match wider {
+            Some(_) => Some(self.roadmap(map)?),
+            None => plain.through_places().map_err(no_roadmap)?,
+        };
+        Ok(match better {
+            Some(better) => (better, Some(plain)),
+            None => (plain, None),
+        })
     }
 
     fn roadmap_for(&self, map: &SiteMap, radius: f64) -> Result<SiteRoadmap, Wrong> {
@@ -122,7 +138,7 @@ impl TrafficTable {
             Some(true) => map.roadmap_of_whole_edges(Some(radius)),
             _ => map.roadmap(Some(radius)),
         };
-        roadmap.map_err(|error| Wrong::new("traffic", format_args!("with radius plus tolerance, {error}")))
+        roadmap.map_err(no_roadmap)
     }
 
     /// Derives the [`roadmap`](Self::roadmap), and makes the rules, with the walls and the [limits](SiteRules::limit) of `map`.
@@ -130,7 +146,7 @@ impl TrafficTable {
     /// # Errors
     /// Names the field that is wrong.
     pub fn rules(&self, map: &SiteMap) -> Result<SiteRules, Wrong> {
-        let (roadmap, tolerance) = (self.roadmap(map)?, self.tolerance.unwrap_or(TOLERANCE));
+        let ((roadmap, plain), tolerance) = (self.roadmaps(map)?, self.tolerance.unwrap_or(TOLERANCE));
         let wrong = |invalid| Wrong::from(invalid).within("traffic");
         let walls = map.walls().map_err(|error| Wrong::new("map", error))?;
         let on_floor = |rules: Rules| {
@@ -145,9 +161,7 @@ impl TrafficTable {
                 .and_then(on_floor)
                 .map_err(wrong)
         };
-        // Witnesses compare the roadmap that each can derive, whatever its build and its table `[robot]`.
-        let (room, wider) = self.rooms(map)?;
-        let plain = wider.map(|_| new(&self.roadmap_for(map, room)?)).transpose()?;
+        let plain = plain.as_ref().map(new).transpose()?;
         let mut rules = match &plain {
             Some(plain) => plain
                 .widened(roadmap.roadmap().clone())
@@ -307,6 +321,10 @@ impl SiteRules {
             ))
         })
     }
+}
+
+fn no_roadmap(error: String) -> Wrong {
+    Wrong::new("traffic", format_args!("with radius plus tolerance, {error}"))
 }
 
 fn some_of(names: &[&str]) -> String {

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use fleet_core::Point;
 use fleet_core::movement::Rules;
-use fleet_maps::SiteMap;
+use fleet_maps::{SiteMap, SiteRoadmap};
 use fleet_site::settings::{Settings, SettingsFile};
 use fleet_site::traffic::{SiteRules, TrafficTable};
 
@@ -90,4 +90,30 @@ fn the_roadmap_of_an_occupancy_map_is_made_for_the_stated_room() {
         let refusal = settings(&format!("{key} = -1")).unwrap_err().to_string();
         assert!(refusal.starts_with(key), "{refusal}");
     }
+}
+
+#[test]
+fn lanes_lead_through_the_stations_of_a_grid_but_not_through_its_lifts() {
+    let site = "lifts = [['below', 'above']]
+        levels = [{ name = 'a', file = 'm.map' }, { name = 'b', file = 'm.map' }]
+        places.pack = { x = 2.5, y = 2.5 }
+        places.below = { x = 6.5, y = 2.5 }
+        places.above = { x = 6.5, y = 2.5, level = 'b' }";
+    let grid = format!("type octile\nheight 5\nwidth 9\nmap\n{}", ".........\n".repeat(5));
+    let files = |path: &Path| {
+        Ok(Vec::from(if path.ends_with("m.map") {
+            grid.as_str()
+        } else {
+            site
+        }))
+    };
+    let map = SiteMap::read(Path::new("site.toml"), &files).unwrap();
+    let table = toml::from_str::<TrafficTable>("radius = 0.2").unwrap();
+    let lanes = |site: &SiteRoadmap| {
+        ["pack", "below"].map(|name| site.roadmap().lanes_from(site.vertex_of(name).unwrap()).len())
+    };
+    // The second lane of a lift is its ride.
+    assert_eq!(lanes(table.rules(&map).unwrap().roadmap()), [4, 2]);
+    assert_eq!(lanes(&table.roadmap(&map).unwrap()), [4, 2]);
+    assert_eq!(lanes(&map.roadmap(Some(0.45)).unwrap()), [1, 2]);
 }

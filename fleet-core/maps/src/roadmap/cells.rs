@@ -21,7 +21,7 @@ use crate::plane::bounds;
 const WIDENED: usize = Roadmap::MAX_VERTICES / 5 * 4;
 /// A road is left out if others make a way that is at most this many times as long. A square gets no diagonal.
 const STRETCH: f64 = 1.5;
-/// A road through a stop must also save this many steps of the lattice, and so must one that passes close by a vertex.
+/// A road through a stop that should be a dead end must also save this many steps of the lattice, and so must one that passes close by a vertex.
 const THROUGH_STOP: f64 = 12.0;
 const CLOSE_BY: f64 = 3.0;
 /// How often vertices that are in the way are removed, and the roads chosen anew.
@@ -39,15 +39,16 @@ pub(super) struct Derived {
     pub(super) stops: BTreeMap<Point, usize>,
 }
 
+/// Each of the `stops` comes with whether it should be a dead end.
 pub(super) fn derive(
     grid: &Grid,
     radius: f64,
     spacing: f64,
-    stops: &BTreeSet<Point>,
+    stops: &BTreeMap<Point, bool>,
 ) -> Result<Derived, String> {
     let (floor, room) = Clearance::new(grid, radius);
     let (mut placed, mut first) = (BTreeMap::new(), Vec::new());
-    for stop in stops {
+    for stop in stops.keys() {
         let point = floor.of_metres(*stop);
         if let Some(anchor) = floor.anchor(point) {
             placed.insert(*stop, first.len());
@@ -66,7 +67,7 @@ pub(super) fn derive(
         })?;
     // The shares of the floor need as much memory again.
     drop((room, middles));
-    let mut roads = vertices.connect(placed.len());
+    let mut roads = vertices.connect(&Vec::from_iter(placed.keys().map(|stop| stops[stop])));
     let is_used = used(vertices.all.len(), &roads, placed.len());
     roads.retain(|(from, ..)| is_used[*from]);
     for point in roads.iter_mut().flat_map(|(.., way)| way) {
@@ -206,8 +207,9 @@ impl<'a> Vertices<'a> {
             .filter(move |vertex| to_line(self.all[*vertex].0, line) < reach)
     }
 
-    /// Returns the roads, and removes vertices that are in their way, but none of the first `stops`.
-    fn connect(&mut self, stops: usize) -> Vec<Road> {
+    /// Returns the roads, and removes vertices that are in their way, but no stops. Those are the first vertices, and
+    /// `dead_ends` says of each whether it should be one.
+    fn connect(&mut self, dead_ends: &[bool]) -> Vec<Road> {
         let mut shares = Shares::new(&self.floor.fits, self.floor.width);
         let mut anchors: Vec<_> = self.all.iter().map(|(_, anchor)| Some(*anchor)).collect();
         // A road for each two vertices whose shares touch.
@@ -215,7 +217,7 @@ impl<'a> Vertices<'a> {
         loop {
             let meetings = shares.grow(&anchors);
             possible.extend(meetings.into_iter().map(|meeting| self.road(&shares, meeting)));
-            let (chosen, in_the_way) = self.choose(&possible, stops);
+            let (chosen, in_the_way) = self.choose(&possible, dead_ends);
             if repairs == REPAIRS || !in_the_way.contains(&true) {
                 drop(shares);
                 return chosen.into_iter().cloned().collect();
@@ -290,17 +292,15 @@ impl<'a> Vertices<'a> {
         anchors
     }
 
-    /// The roads that are needed. Those that avoid the first `stops` vertices go first, so that stops become dead ends.
+    /// The roads that are needed. Those that avoid the `dead_ends` go first.
     ///
     /// Also says of each vertex whether it should go. Of one that blocks a road and the ends of that road, it is the one
     /// that was added last, but no stop.
-    fn choose<'r>(&self, roads: &'r [Road], stops: usize) -> (Vec<&'r Road>, Vec<bool>) {
+    fn choose<'r>(&self, roads: &'r [Road], dead_ends: &[bool]) -> (Vec<&'r Road>, Vec<bool>) {
+        let avoided = |vertex: usize| usize::from(dead_ends.get(vertex) == Some(&true));
         let ranked = roads.iter().map(|road| {
             let is_blocked = self.blocking(road).next().is_some();
-            let rank = (
-                is_blocked,
-                usize::from(road.0 < stops) + usize::from(road.1 < stops),
-            );
+            let rank = (is_blocked, avoided(road.0) + avoided(road.1));
             let length: f64 = road.2.windows(2).map(|pair| pair[0].distance(pair[1])).sum();
             (rank, OrderedFloat(length), road)
         });
@@ -320,7 +320,7 @@ impl<'a> Vertices<'a> {
                 chosen.push(road);
                 if rank.0 {
                     for last in self.blocking(road).map(|vertex| vertex.max(from).max(to)) {
-                        in_the_way[last] = last >= stops;
+                        in_the_way[last] = last >= dead_ends.len();
                     }
                 }
             }

@@ -15,6 +15,13 @@ use crate::layout::Spot;
 /// The radius in metres where the map has none. Occupancy maps have the same by default.
 const RADIUS: f64 = 0.22;
 
+/// How the lanes of a MovingAI level reach its named places.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Places {
+    DeadEnds,
+    DriveThrough,
+}
+
 /// The [`Roadmap`] of a [`SiteMap`], in the fleet's plane, with the vertices of the named places.
 #[derive(Clone, Debug)]
 pub struct SiteRoadmap {
@@ -34,6 +41,42 @@ impl SiteRoadmap {
     /// Returns whether edges of a track were [kept whole](SiteMap::roadmap_of_whole_edges).
     pub const fn has_whole_edges(&self) -> bool {
         self.has_whole_edges
+    }
+
+    /// Returns this roadmap with lanes through the named places of MovingAI levels, or `None` if no place gains a lane.
+    /// Lifts stay dead ends. On an occupancy map robots need no lanes for that.
+    ///
+    /// A robot then leaves a station on one side while the next comes from another. In a dead end, the change takes twice as long.
+    ///
+    /// # Errors
+    /// If the roadmap would be [too large](Roadmap#limits).
+    pub fn through_places(&self) -> Result<Option<SiteRoadmap>, String> {
+        let levels = &self.map.network().layout.levels;
+        let keeps_to_lanes = |stop: &Spot| {
+            levels[stop.level]
+                .grid
+                .as_ref()
+                .is_some_and(|grid| !grid.diagonal)
+        };
+        if !self.stops.keys().any(keeps_to_lanes) {
+            return Ok(None);
+        }
+        let nodes = if self.has_whole_edges {
+            self.map.track_nodes()
+        } else {
+            BTreeSet::new()
+        };
+        let through = self
+            .map
+            .derive_roadmap(Some(self.roadmap.radius()), &nodes, Places::DriveThrough)?;
+        Ok((through.lanes_from_places() > self.lanes_from_places()).then_some(through))
+    }
+
+    fn lanes_from_places(&self) -> usize {
+        self.stops
+            .values()
+            .map(|vertex| self.roadmap.lanes_from(*vertex).len())
+            .sum()
     }
 
     /// Returns the vertex of a [named place](SiteMap::place). There is none if the robot has no room there, or if the
@@ -59,7 +102,7 @@ impl SiteMap {
     /// # Errors
     /// If the radius is not from 0.01 to 100, or the roadmap would be [too large](Roadmap#limits).
     pub fn roadmap(&self, radius: Option<f64>) -> Result<SiteRoadmap, String> {
-        self.derive_roadmap(radius, &BTreeSet::new())
+        self.derive_roadmap(radius, &BTreeSet::new(), Places::DeadEnds)
     }
 
     /// Like [`roadmap`](Self::roadmap), for vehicles that stop only at nodes. On the levels of the [`track`](Self::track), the vertices
@@ -68,10 +111,19 @@ impl SiteMap {
     /// # Errors
     /// As [`roadmap`](Self::roadmap).
     pub fn roadmap_of_whole_edges(&self, radius: Option<f64>) -> Result<SiteRoadmap, String> {
-        self.derive_roadmap(radius, &self.network().layout.nodes.keys().copied().collect())
+        self.derive_roadmap(radius, &self.track_nodes(), Places::DeadEnds)
     }
 
-    fn derive_roadmap(&self, radius: Option<f64>, nodes: &BTreeSet<Spot>) -> Result<SiteRoadmap, String> {
+    fn track_nodes(&self) -> BTreeSet<Spot> {
+        self.network().layout.nodes.keys().copied().collect()
+    }
+
+    fn derive_roadmap(
+        &self,
+        radius: Option<f64>,
+        nodes: &BTreeSet<Spot>,
+        places: Places,
+    ) -> Result<SiteRoadmap, String> {
         let network = self.network();
         let layout = &network.layout;
         let grids = layout.levels.iter().enumerate();
@@ -85,14 +137,18 @@ impl SiteMap {
         let mut wanted: BTreeSet<Spot> = layout.places.iter().map(|place| place.spot).collect();
         let has_nodes: BTreeSet<usize> = nodes.iter().map(|node| node.level).collect();
         wanted.retain(|spot| !has_nodes.contains(&spot.level));
-        wanted.extend(rides.clone().flat_map(|(ends, _)| ends));
+        let lifts: BTreeSet<Spot> = rides.clone().flat_map(|(ends, _)| ends).collect();
+        wanted.extend(&lifts);
         let mut roads = Roads::default();
         let mut stops = Lanes::of(network, &wanted, nodes)
             .add(network, &mut builder, &mut roads)
             .map_err(invalid)?;
         for (level, grid) in grids {
             let here = wanted.iter().filter(|spot| spot.level == level);
-            let here = here.map(|spot| spot.point).collect();
+            let are_dead_ends = places == Places::DeadEnds || grid.diagonal;
+            let here = here
+                .map(|spot| (spot.point, are_dead_ends || lifts.contains(spot)))
+                .collect();
             let derived = cells::derive(grid, radius, builder.spacing(), &here).map_err(refuse)?;
             stops.extend(graph::add_cells(network, level, derived, &mut builder).map_err(invalid)?);
         }
