@@ -15,8 +15,9 @@ use super::booking::{Action, Move};
 use super::layout::{Gate, Layout};
 use super::timetable::Timetable;
 use super::trip::{State, Trip, Visit};
+use crate::movement::roadmap::Floor;
 use crate::movement::zones::Zones;
-use crate::sorted::{Sort, SortedMap};
+use crate::sorted::{Sort, SortedMap, SortedSet};
 
 /// A turn is due this many seconds before it comes. The gate then admits its robot.
 const EARLY: f64 = 8.0;
@@ -158,16 +159,33 @@ impl Gates<'_> {
     fn is_full(&self, gate: Gate, slot: usize, visitors: &[(usize, Visit)]) -> bool {
         let Gate::Zone(zone) = gate else { return false };
         let is_outside = |slot: usize| visitors.iter().all(|(other, _)| *other != slot);
-        // Two busy zones in a row may never have room at once. So one keeps a place while an older robot waits for the other.
-        let age = (self.trips[slot].queued_since.unwrap_or(f64::INFINITY), slot);
-        let keeps_place = |(other, trip): (usize, &Trip)| {
-            matches!(trip.state, State::Queued(Visit { gate: Gate::Zone(_), .. }, since) if (since, other) < age)
-                && trip.can_drive
-                && trip.admitted.contains(&gate)
-                && is_outside(other)
+        let kept =
+            (0..self.trips.len()).any(|other| self.keeps_place(other, zone, slot) && is_outside(other));
+        is_outside(slot) && visitors.len() + usize::from(kept) >= self.zones.all[zone as usize].capacity
+    }
+
+    /// Two busy zones side by side may never have room at once. So a robot that `zone` has admitted keeps its place there while
+    /// it waits for the next. That holds against a younger `rival`, unless that has to come out of the next.
+    fn keeps_place(&self, slot: usize, zone: u32, rival: usize) -> bool {
+        let (trip, its_age) = (&self.trips[slot], self.trips[rival].queued_since);
+        let State::Queued(
+            next @ Visit {
+                gate: Gate::Zone(_), ..
+            },
+            age,
+        ) = trip.state
+        else {
+            return false;
         };
-        let kept = usize::from(self.trips.iter().enumerate().any(keeps_place));
-        is_outside(slot) && visitors.len() + kept >= self.zones.all[zone as usize].capacity
+        let mut before = self.layout.zones(Floor::Vertex(next.entrance)).iter();
+        trip.can_drive
+            && trip.admitted.contains(&Gate::Zone(zone))
+            && before.any(|(other, _)| *other == zone)
+            && its_age.is_none_or(|its_age| (age, slot) < (its_age, rival))
+            && !self.timetable[rival]
+                .moves
+                .iter()
+                .any(|it| self.is_in(next.gate, it))
     }
 
     /// Whether a robot that comes at some `time` may go before an `other` one. No urgency takes a `turn` that is due by then.
@@ -206,7 +224,7 @@ impl Gates<'_> {
         let [usual, urgent] = self.groups.0.get(&gate).copied().unwrap_or_default();
         let rank = |((slot, visit, since), arrival): ((usize, Visit, f64), &Option<f64>)| {
             let arrival = (*arrival)?;
-            let turn = self.turn(slot, &visit, arrival, &visitors);
+            let turn = Some(self.turn(slot, &visit, arrival, &visitors)).filter(|turn| turn.is_finite())?;
             let may_overtake = urgent < GROUP && (usual < GROUP || self.trips[slot].is_urgent());
             let merit =
                 Reverse(may_overtake.then_some((self.trips[slot].priority, Reverse(OrderedFloat(turn)))));
@@ -230,6 +248,16 @@ impl Gates<'_> {
         shared
             .map(|(zone, _)| Gate::Zone(zone))
             .filter(move |gate| self.is_full(*gate, slot, &self.visitors(*gate)))
+    }
+
+    /// The full zones before which robots wait that have work to do.
+    pub(super) fn lacking_room(&self) -> SortedSet<Gate> {
+        let lacks = |(slot, trip): (usize, &Trip)| {
+            let gate = trip.awaited_gate().filter(|gate| matches!(gate, Gate::Zone(_)))?;
+            (trip.can_drive && trip.stop().is_some() && self.is_full(gate, slot, &self.visitors(gate)))
+                .then_some(gate)
+        };
+        self.trips.iter().enumerate().filter_map(lacks).collect()
     }
 
     /// The seconds that the robot must expect to queue at each gate on a way. They are infinite unless it `may_queue`.

@@ -56,7 +56,7 @@ pub(super) fn send_idle_robots(router: &mut Router, robots: &Robots, now: Time) 
     let crowded: Vec<u32> = tips
         .filter(|tip| kinds.zones.contain(*tip) && !hubs.insert(kinds.zones.hub(*tip)))
         .collect();
-    let awaited: SortedSet<Gate> = router.trips.iter().filter_map(Trip::awaited_gate).collect();
+    let awaited = router.gates().lacking_room();
     let must_be_free = |vertex: &u32| {
         let roadmap = &kinds.rules.roadmap;
         let metres = |other: &u32| roadmap.point(*other).distance(roadmap.point(*vertex));
