@@ -53,7 +53,7 @@ pub struct SiteRules {
     rules: Rules,
     robots: Option<usize>,
     parking: Vec<String>,
-    /// The rules for `radius` and `tolerance` alone, if the roadmap is made for more.
+    /// The rules that witnesses compare, if the fleet plans on another roadmap.
     plain: Option<Rules>,
     /// The robots that are known to work at the site.
     footprints: Vec<Footprint>,
@@ -115,7 +115,7 @@ impl TrafficTable {
     pub fn roadmap(&self, map: &SiteMap) -> Result<SiteRoadmap, Wrong> {
         let (plain, wider) = self.rooms(map)?;
         let roadmap = self.roadmap_for(map, wider.unwrap_or(plain))?;
-        Ok(roadmap.through_places().map_err(no_roadmap)?.unwrap_or(roadmap))
+        Ok(roadmap.through_places().unwrap_or(roadmap))
     }
 
     /// The [`roadmap`](Self::roadmap), and the plain one if that differs. Witnesses compare the plain one, since each can derive
@@ -125,7 +125,7 @@ impl TrafficTable {
         let plain = self.roadmap_for(map, room)?;
         let better = match wider {
             Some(_) => Some(self.roadmap(map)?),
-            None => plain.through_places().map_err(no_roadmap)?,
+            None => plain.through_places(),
         };
         Ok(match better {
             Some(better) => (better, Some(plain)),
@@ -138,7 +138,7 @@ impl TrafficTable {
             Some(true) => map.roadmap_of_whole_edges(Some(radius)),
             _ => map.roadmap(Some(radius)),
         };
-        roadmap.map_err(no_roadmap)
+        roadmap.map_err(|error| Wrong::new("traffic", format_args!("with radius plus tolerance, {error}")))
     }
 
     /// Derives the [`roadmap`](Self::roadmap), and makes the rules, with the walls and the [limits](SiteRules::limit) of `map`.
@@ -321,10 +321,6 @@ impl SiteRules {
             ))
         })
     }
-}
-
-fn no_roadmap(error: String) -> Wrong {
-    Wrong::new("traffic", format_args!("with radius plus tolerance, {error}"))
 }
 
 fn some_of(names: &[&str]) -> String {

@@ -43,14 +43,13 @@ impl SiteRoadmap {
         self.has_whole_edges
     }
 
-    /// Returns this roadmap with lanes through the named places of MovingAI levels, or `None` if no place gains a lane.
+    /// Returns this roadmap with lanes through the named places of MovingAI levels. `None` if no place gains a lane, or if
+    /// the lanes would cost a vertex or be [too many](Roadmap#limits).
+    ///
     /// Lifts stay dead ends. On an occupancy map robots need no lanes for that.
     ///
     /// A robot then leaves a station on one side while the next comes from another. In a dead end, the change takes twice as long.
-    ///
-    /// # Errors
-    /// If the roadmap would be [too large](Roadmap#limits).
-    pub fn through_places(&self) -> Result<Option<SiteRoadmap>, String> {
+    pub fn through_places(&self) -> Option<SiteRoadmap> {
         let levels = &self.map.network().layout.levels;
         let keeps_to_lanes = |stop: &Spot| {
             levels[stop.level]
@@ -59,7 +58,7 @@ impl SiteRoadmap {
                 .is_some_and(|grid| !grid.diagonal)
         };
         if !self.stops.keys().any(keeps_to_lanes) {
-            return Ok(None);
+            return None;
         }
         let nodes = if self.has_whole_edges {
             self.map.track_nodes()
@@ -68,8 +67,11 @@ impl SiteRoadmap {
         };
         let through = self
             .map
-            .derive_roadmap(Some(self.roadmap.radius()), &nodes, Places::DriveThrough)?;
-        Ok((through.lanes_from_places() > self.lanes_from_places()).then_some(through))
+            .derive_roadmap(Some(self.roadmap.radius()), &nodes, Places::DriveThrough);
+        through.ok().filter(|it| {
+            it.lanes_from_places() > self.lanes_from_places()
+                && it.roadmap.vertex_count() >= self.roadmap.vertex_count()
+        })
     }
 
     fn lanes_from_places(&self) -> usize {

@@ -168,6 +168,7 @@ pub(super) fn run(Map::Check(check): &Map, common: &Common, json: bool) -> Resul
         (_, Some(table)) => Some(table.roadmap(&map)?),
         _ if check.roadmap => Some(
             map.roadmap(check.robot_radius)
+                .map(|plain| plain.through_places().unwrap_or(plain))
                 .map_err(|error| Wrong::new("--roadmap", error))?,
         ),
         _ => None,
