@@ -299,7 +299,7 @@ fn an_interrupt_keeps_the_runs_that_have_ended() {
     );
 }
 
-/// The whole sweep takes minutes. This runs its answer, and the sizes just below, with one seed.
+/// The whole sweep takes minutes. This runs its answer, and the sizes just below, with the seed that decides.
 #[test]
 fn the_store_of_the_manual_needs_what_the_page_says() {
     let page = include_str!("../../../docs/src/simulator.md");
@@ -313,7 +313,7 @@ fn the_store_of_the_manual_needs_what_the_page_says() {
     says(page, &fs::read_to_string(source.join("site.toml")).unwrap());
     let results = json(
         &folder,
-        "site.toml --tasks orders.csv --at-release --robots 6,7 --chargers 2,3 --seeds 1",
+        "site.toml --tasks orders.csv --at-release --robots 5,6 --chargers 2,3 --seeds 1 --seed 1",
     );
     says(page, results["verdict"]["text"].as_str().unwrap());
     assert_eq!(

@@ -181,7 +181,7 @@ impl<'a> Curves<'a> {
             .bold_line_style(GREY.mix(0.18))
             .axis_style(TRANSPARENT)
             .label_style(font(16, GREY))
-            .x_labels(14)
+            .x_labels((span as usize + 2).min(14))
             .y_labels(7)
             .x_label_formatter(&whole)
             .y_label_formatter(&whole)
