@@ -232,3 +232,30 @@ fn the_rate_leaves_out_the_warm_up_and_overdue_orders_are_late() {
             .contains("no number of seconds")
     );
 }
+
+#[test]
+fn a_full_zone_on_wide_floor_is_named() {
+    let zone = "resources = [{ name = 'middle', kind = 'zone', capacity = 2, regions = [[5, 0, 8, 6]] }]\n";
+    let summary = figures(&halls("zone", 0, 0, &(deliveries("east", 1) + zone)), "");
+    assert_eq!(
+        summary["waits"][0]["place"], "zone middle",
+        "{}",
+        summary["waits"]
+    );
+}
+
+#[test]
+fn a_note_tells_of_a_charger_that_a_pose_error_cuts_off() {
+    for (error, is_cut_off) in [(0.04, false), (0.06, true)] {
+        let keys = format!(
+            "duration = 1\ntraffic = {{}}\nchargers = [[12, 3]]\nrobots = [{{ at = [[2, 2]], pose_error = {error} }}]\n\
+             task = [{{ stops = [[3, 3]] }}]"
+        );
+        let said = simulate(&halls("cut-off", 1, 3, &keys), "site.toml --no-report").err;
+        assert_eq!(
+            said.contains("cut off from the rest of the floor for robots that need"),
+            is_cut_off,
+            "{said}"
+        );
+    }
+}

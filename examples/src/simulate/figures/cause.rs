@@ -71,6 +71,12 @@ impl Cause {
         )
     }
 
+    /// The door, lift or zone at `point`, on floor of any width.
+    pub(super) fn of_zone(resources: &[Resource], point: Point) -> Option<Self> {
+        let is_there = |it: &Resource| is_passage(it) && it.covers(point.into());
+        resources.iter().position(is_there).map(Cause::Resource)
+    }
+
     /// Its kind in the summary, and its name.
     pub(super) fn describe(self, input: &Input) -> (&'static str, String) {
         let at = |point| position(input, point);

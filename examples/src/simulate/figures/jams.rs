@@ -119,12 +119,24 @@ impl Jams {
     }
 
     fn passage(&mut self, here: Point) -> Option<Cause> {
-        let number = self.passages.at(here)?;
+        let Some(number) = self.passages.at(here) else {
+            return Cause::of_zone(&self.resources, here);
+        };
         if number == self.causes.len() {
             self.causes
                 .push(Cause::of_passage(&self.resources, self.passages.points(number)));
         }
         Some(self.causes[number])
+    }
+
+    /// How many robots shut a `passage`. In a narrow one that is one, whatever its resource admits.
+    fn capacity(&self, passage: Cause) -> usize {
+        match passage {
+            Cause::Resource(index) if !self.causes.contains(&passage) => {
+                self.resources[index].capacity as usize
+            }
+            _ => 1,
+        }
     }
 
     /// The station or charger that a robot is bound for, or at.
@@ -190,7 +202,7 @@ impl Jams {
             .2
             .iter()
             .copied()
-            .find(|place| users(place).next().is_some());
+            .find(|place| users(place).count() >= self.capacity(*place));
         let station = self
             .station(body)
             .filter(|place| users(place).any(|other| scene.bodies[other].goal == body.goal));

@@ -98,19 +98,15 @@ impl Control {
         let of_site = site.map(|site| roadmap::rules_of(site, table, radius, tolerance));
         let of_site = of_site.transpose().map_err(refusal)?;
         let of_site = of_site.map(|rules| rules.with_footprints(&table.footprints));
-        let (roadmap, walls, remarks) = match site.zip(of_site.as_ref()) {
+        let (roadmap, walls) = match site.zip(of_site.as_ref()) {
             Some((site, rules)) => {
                 if parking.is_empty() {
                     parking.extend(rules.parking().iter().filter_map(|name| site.place(name).ok()));
                 }
                 let walls = rules.rules().walls().clone().counting_from(site.corner());
-                (roadmap::of_site(site, rules), walls, rules.remarks())
+                (roadmap::of_site(site, rules), walls)
             }
-            None => (
-                roadmap::of_grid(grid, radius + tolerance),
-                Walls::of_grid(grid),
-                Vec::new(),
-            ),
+            None => (roadmap::of_grid(grid, radius + tolerance), Walls::of_grid(grid)),
         };
         let roadmap = roadmap.map_err(refusal)?;
         let room = |it: &Footprint| it.radius().unwrap_or(radius) + 2.0 * it.pose_error() + tolerance;
@@ -141,6 +137,10 @@ impl Control {
             Ok(rules.with_parking(&parking)?.with_stations(&stations))
         };
         let rules = rules().map_err(|invalid| format!("traffic.{invalid}"))?;
+        let remarks = match &of_site {
+            Some(of_site) => of_site.remarks(),
+            None => Vec::from_iter(roadmap::cut_off(scenario, &rules, &table.footprints)),
+        };
         let said = [describe(&rules)].into_iter().chain(remarks);
         scenario
             .notes

@@ -1,12 +1,14 @@
 //! The roadmap of a scenario's floor. Errors continue the words "traffic control".
 
-use fleet_core::movement::{Flaw, Footprint, Roadmap, RoadmapBuilder};
+use std::collections::BTreeSet;
+
+use fleet_core::movement::{Flaw, Footprint, Roadmap, RoadmapBuilder, Rules};
 use fleet_core::travel::GridMap;
 use fleet_core::{Invalid, Point};
 use fleet_maps::SiteRoadmap;
 use fleet_site::traffic::{SiteRules, TrafficTable};
 
-use crate::scenario::{Site, Traffic};
+use crate::scenario::{Scenario, Site, Traffic};
 
 /// Returns the rules that orchestrators have on the map of `site`, for bodies of this `radius` and `tolerance`.
 pub(super) fn rules_of(
@@ -97,4 +99,35 @@ pub(super) fn doubt(roadmap: &Roadmap, robots: usize) -> Option<String> {
         return None;
     };
     (robots > 1).then(|| format!("{robots} robots may block each other for ever: {why}"))
+}
+
+/// Returns a note if robots with one of these `footprints` cannot drive between all stops and chargers of `scenario`.
+pub(super) fn cut_off(scenario: &Scenario, rules: &Rules, footprints: &[Footprint]) -> Option<String> {
+    let stops = scenario
+        .tasks
+        .iter()
+        .flat_map(|timed| timed.task.stops())
+        .map(|stop| &stop.place);
+    let resources = scenario
+        .deployment
+        .config
+        .resources
+        .iter()
+        .flat_map(|it| &it.stops);
+    let places = stops.chain(resources).filter_map(|place| place.point());
+    let places = Vec::from_iter(BTreeSet::from_iter(
+        places.chain(scenario.chargers.iter().copied()),
+    ));
+    let largest = *footprints
+        .iter()
+        .max_by(|a, b| rules.room_of(**a).total_cmp(&rules.room_of(**b)))?;
+    let reached = rules.reached_by(largest, &places);
+    let lost = places[reached.iter().position(|is_reached| !is_reached)?];
+    Some(format!(
+        "stops or chargers, such as that at ({:.1}, {:.1}), are cut off from the rest of the floor for robots that need {:.2} m \
+         on each side (radius + tolerance + 2 x pose_error): open or widen the way, or lower one of these",
+        lost.x(),
+        lost.y(),
+        rules.room_of(largest)
+    ))
 }
