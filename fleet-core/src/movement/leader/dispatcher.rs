@@ -88,10 +88,8 @@ impl Dispatcher {
     /// Whether `robot` waits for its turn at its goal.
     pub(super) fn queues_at_goal(&self, robot: RobotId) -> bool {
         let trip = self.slots.get(&robot).map(|slot| &self.router.trips[*slot]);
-        let gate = trip
-            .and_then(|trip| trip.stop()?.vertex)
-            .map(|vertex| self.router.layout[vertex].gate);
-        trip.is_some_and(|trip| matches!(trip.state, State::Queued(visit, _) if Some(visit.gate) == gate))
+        trip.and_then(|trip| trip.awaited_gate().zip(trip.stop()?.vertex))
+            .is_some_and(|(gate, goal)| gate == self.router.layout[goal].gate)
     }
 
     /// Returns whether robots still need a way that the bound on work has left out.

@@ -252,12 +252,14 @@ impl Gates<'_> {
 
     /// The full zones before which robots wait that have work to do.
     pub(super) fn lacking_room(&self) -> SortedSet<Gate> {
-        let lacks = |(slot, trip): (usize, &Trip)| {
-            let gate = trip.awaited_gate().filter(|gate| matches!(gate, Gate::Zone(_)))?;
-            (trip.can_drive && trip.stop().is_some() && self.is_full(gate, slot, &self.visitors(gate)))
-                .then_some(gate)
-        };
-        self.trips.iter().enumerate().filter_map(lacks).collect()
+        let awaited = self.trips.iter().filter_map(Trip::awaited_gate);
+        let mut zones: SortedSet<Gate> = awaited.filter(|gate| matches!(gate, Gate::Zone(_))).collect();
+        zones.retain(|zone| {
+            let visitors = self.visitors(*zone);
+            queue(*zone, self.trips)
+                .any(|(slot, ..)| self.trips[slot].stop().is_some() && self.is_full(*zone, slot, &visitors))
+        });
+        zones
     }
 
     /// The seconds that the robot must expect to queue at each gate on a way. They are infinite unless it `may_queue`.
