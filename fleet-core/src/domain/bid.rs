@@ -140,6 +140,8 @@ pub enum Decline {
     Failed,
     /// Not even a full battery lasts from any of the robot's chargers through the task and to a charger, and the same holds
     /// for all robots that are able to do the task. Witnesses give this reason. Robots never send it.
-    #[error("has too small a battery for it and the way to a charger, even when full")]
+    #[error(
+        "has too small a battery for it and the way to a charger, even when full, or has no way to a charger"
+    )]
     OutOfRange,
 }
