@@ -191,12 +191,7 @@ fn refusal(why: impl std::fmt::Display) -> String {
 
 /// How far the places of the scenario are from their vertices, at most, unless robots can stop there. Places that are drawn at random know no roadmap.
 fn reach(scenario: &Scenario, table: &Traffic, roadmap: &Roadmap, walls: &Walls) -> f64 {
-    let stops = scenario.tasks.iter().flat_map(|timed| timed.task.stops());
-    let others = [&scenario.chargers, &table.parking, &table.stations];
-    let mut places: Vec<Point> = stops.filter_map(|stop| stop.place.point()).collect();
-    places.extend(others.into_iter().flatten());
-    places.sort_unstable();
-    places.dedup();
+    let mut places = roadmap::places(scenario, table.parking.iter().chain(&table.stations).copied());
     places.retain(|place| !walls.is_open([*place; 2], roadmap.radius()));
     let away = |place: Point| Some(roadmap.point(nearest(roadmap, place, |_| true)?).distance(place));
     let most = places.into_iter().filter_map(away).fold(0.0, f64::max);

@@ -101,23 +101,19 @@ pub(super) fn doubt(roadmap: &Roadmap, robots: usize) -> Option<String> {
     (robots > 1).then(|| format!("{robots} robots may block each other for ever: {why}"))
 }
 
+/// Returns the stops of all tasks, the chargers and these `others`, each once.
+pub(super) fn places(scenario: &Scenario, others: impl Iterator<Item = Point>) -> Vec<Point> {
+    let stops = scenario.tasks.iter().flat_map(|timed| timed.task.stops());
+    let mut places: BTreeSet<Point> = stops.filter_map(|stop| stop.place.point()).collect();
+    places.extend(scenario.chargers.iter().copied().chain(others));
+    places.into_iter().collect()
+}
+
 /// Returns a note if robots with one of these `footprints` cannot drive between all stops and chargers of `scenario`.
 pub(super) fn cut_off(scenario: &Scenario, rules: &Rules, footprints: &[Footprint]) -> Option<String> {
-    let stops = scenario
-        .tasks
-        .iter()
-        .flat_map(|timed| timed.task.stops())
-        .map(|stop| &stop.place);
-    let resources = scenario
-        .deployment
-        .config
-        .resources
-        .iter()
-        .flat_map(|it| &it.stops);
-    let places = stops.chain(resources).filter_map(|place| place.point());
-    let places = Vec::from_iter(BTreeSet::from_iter(
-        places.chain(scenario.chargers.iter().copied()),
-    ));
+    let resources = scenario.deployment.config.resources.iter();
+    let stops = resources.flat_map(|it| &it.stops).filter_map(|stop| stop.point());
+    let places = places(scenario, stops);
     let largest = *footprints
         .iter()
         .max_by(|a, b| rules.room_of(**a).total_cmp(&rules.room_of(**b)))?;
