@@ -259,3 +259,42 @@ fn a_note_tells_of_a_charger_that_a_pose_error_cuts_off() {
         );
     }
 }
+
+#[test]
+fn a_wait_for_a_way_that_the_leader_cannot_give_is_not_blamed_on_its_answers() {
+    let battery =
+        "battery = { capacity = 1e6, level = 0.15, reserve = 0.05, per_metre = 50.0, per_second = 10.0 }";
+    let too_wide = format!(
+        "chargers = [[12, 3]]\nrobots = [{{ at = [[2, 2]], pose_error = 0.06, {battery} }}]\n\
+         task = [{{ at = 299, stops = [[3, 3]] }}]"
+    );
+    let folder = halls(
+        "too-wide",
+        1,
+        3,
+        &format!("duration = 300\ntraffic = {{}}\n{too_wide}"),
+    );
+    assert_costliest(&figures(&folder, ""), "other", "no way to the goal");
+
+    let head_on = "map = 'halls.map'\nduration = 300\ntraffic = {}\nrobots = [{ name = 'cart', at = [[0, 0], [10, 0]] }]
+        task = [{ robot = 'cart-1', stops = [[10, 0]] }, { robot = 'cart-2', stops = [[0, 0]] }]";
+    let aisle = "type octile\nheight 1\nwidth 11\nmap\n...........\n";
+    fs::write(folder.join("halls.map"), aisle).unwrap();
+    fs::write(folder.join("site.toml"), head_on).unwrap();
+    assert_costliest(&figures(&folder, ""), "other", "no way to the goal");
+}
+
+#[test]
+fn a_mutex_group_is_named() {
+    // The two lanes are far apart, so only their group holds the second robot up.
+    let graph = "levels:
+  ground:
+    vertices: [[0, 0, {name: p}], [0, 20, {name: q}], [40, 0, {name: saw}], [40, 20, {name: mill}]]
+    lanes: [[0, 1, {is_bidirectional: true}], [0, 2, {is_bidirectional: true, mutex: x}], [1, 3, {is_bidirectional: true, mutex: x}]]";
+    let keys = "map = 'graph.yaml'\ntraffic = {}\nrobots = [{ name = 'cart', at = ['p', 'q'] }]
+        task = [{ robot = 'cart-1', stops = ['saw'] }, { robot = 'cart-2', stops = ['mill'] }]";
+    let folder = folder("figures-mutex");
+    fs::write(folder.join("graph.yaml"), graph).unwrap();
+    fs::write(folder.join("site.toml"), keys).unwrap();
+    assert_costliest(&figures(&folder, ""), "passage", "mutex group at (0.1, 0.0)");
+}

@@ -406,6 +406,11 @@ impl Rules {
         &self.walls
     }
 
+    /// Returns the areas of each [floor for one robot](Self::with_floor_for_one).
+    pub fn floors_for_one(&self) -> impl Iterator<Item = &[Region]> {
+        self.exclusive.iter().map(|areas| &**areas)
+    }
+
     /// Returns how far a body may be from its line, in metres.
     pub const fn tolerance(&self) -> f64 {
         self.tolerance

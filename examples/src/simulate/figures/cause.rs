@@ -16,6 +16,8 @@ pub(super) enum Cause {
     Crowd(Point),
     /// A passage between these ends.
     Passage([Point; 2]),
+    /// The mutex group whose first area is at this point.
+    MutexGroup(Point),
     Station(Point),
     /// A resource, by its index.
     Resource(usize),
@@ -53,8 +55,6 @@ impl Cause {
 
     /// The passage with these `points`, or its door, lift or zone.
     pub(super) fn of_passage(resources: &[Resource], points: &[Point]) -> Self {
-        let is_there =
-            |it: &Resource| is_passage(it) && points.iter().any(|point| it.covers((*point).into()));
         let farthest = |from: Point| {
             let all = points.iter().copied();
             all.max_by(|a, b| a.distance(from).total_cmp(&b.distance(from)))
@@ -62,19 +62,17 @@ impl Cause {
         };
         let first = farthest(points[0]);
         let last = farthest(first);
-        let narrowest = (0..resources.len())
-            .filter(|k| is_there(&resources[*k]))
-            .min_by_key(|k| resources[*k].capacity);
-        narrowest.map_or(
-            Cause::Passage([first.min(last), first.max(last)]),
-            Cause::Resource,
-        )
+        Cause::of_zone(resources, points).unwrap_or(Cause::Passage([first.min(last), first.max(last)]))
     }
 
-    /// The door, lift or zone at `point`, on floor of any width.
-    pub(super) fn of_zone(resources: &[Resource], point: Point) -> Option<Self> {
-        let is_there = |it: &Resource| is_passage(it) && it.covers(point.into());
-        resources.iter().position(is_there).map(Cause::Resource)
+    /// Of the doors, lifts and zones at these `points`, the one for the fewest robots.
+    pub(super) fn of_zone(resources: &[Resource], points: &[Point]) -> Option<Self> {
+        let is_there =
+            |it: &Resource| is_passage(it) && points.iter().any(|point| it.covers((*point).into()));
+        (0..resources.len())
+            .filter(|k| is_there(&resources[*k]))
+            .min_by_key(|k| resources[*k].capacity)
+            .map(Cause::Resource)
     }
 
     /// Its kind in the summary, and its name.
@@ -87,6 +85,7 @@ impl Cause {
                 ("passage", format!("passage at {}", at(middle)))
             }
             Cause::Passage([a, b]) => ("passage", format!("passage from {} to {}", at(a), at(b))),
+            Cause::MutexGroup(point) => ("passage", format!("mutex group at {}", at(point))),
             Cause::Station(point) => ("station", format!("station at {}", at(point))),
             Cause::Resource(index) => {
                 let resource = &input.scenario.deployment.config.resources[index];

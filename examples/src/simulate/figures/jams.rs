@@ -8,8 +8,8 @@
 use std::collections::BTreeMap;
 
 use fleet_core::drive::Standstill;
-use fleet_core::movement::Roadmap;
-use fleet_core::resource::Resource;
+use fleet_core::movement::Rules;
+use fleet_core::resource::{Region, Resource};
 use fleet_core::sim::{BodyView, Doing};
 use fleet_core::{Place, Point, Travel};
 
@@ -29,6 +29,8 @@ pub(super) struct Jams {
     /// By passage.
     causes: Vec<Cause>,
     resources: Vec<Resource>,
+    /// The areas of all mutex groups, each with its group.
+    groups: Vec<(Region, Cause)>,
     travel: Box<dyn Travel>,
     /// By robot: where it was when its way was last looked at, its goal, and the passages ahead.
     ways: BTreeMap<usize, (Point, Point, Vec<Cause>)>,
@@ -44,9 +46,14 @@ struct Scene<'a> {
 }
 
 impl Jams {
-    pub(super) fn new(roadmap: &Roadmap, resources: &[Resource], travel: Box<dyn Travel>) -> Self {
+    pub(super) fn new(rules: &Rules, resources: &[Resource], travel: Box<dyn Travel>) -> Self {
+        let groups = rules.floors_for_one().flat_map(|areas| {
+            let group = |area: &Region| (area.grown(rules.tolerance()), Cause::MutexGroup(areas[0].min));
+            areas.iter().map(group)
+        });
         Jams {
-            passages: Passages::new(roadmap),
+            passages: Passages::new(rules.roadmap()),
+            groups: groups.collect(),
             causes: Vec::new(),
             resources: resources.to_vec(),
             travel,
@@ -119,8 +126,11 @@ impl Jams {
     }
 
     fn passage(&mut self, here: Point) -> Option<Cause> {
+        if let Some((_, group)) = self.groups.iter().find(|(area, _)| area.contains(here)) {
+            return Some(*group);
+        }
         let Some(number) = self.passages.at(here) else {
-            return Cause::of_zone(&self.resources, here);
+            return Cause::of_zone(&self.resources, &[here]);
         };
         if number == self.causes.len() {
             self.causes

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use fleet_core::drive::Standstill;
 use fleet_core::resource::{Change, Purpose, Resource};
 use fleet_core::sim::{BodyView, Doing, Happening, Sim};
-use fleet_core::{Event, NodeId, Point};
+use fleet_core::{Blockage, Condition, Event, Node, NodeId, Point};
 
 use super::buckets::Buckets;
 use super::cause::Cause;
@@ -56,7 +56,7 @@ impl Waits {
             jams: input
                 .control
                 .rules()
-                .map(|rules| Jams::new(rules.roadmap(), resources, travel())),
+                .map(|rules| Jams::new(rules, resources, travel())),
             resources: resources.clone(),
             wanted: BTreeMap::new(),
             spots: (Buckets::new(SAME_SPOT, []), Vec::new()),
@@ -101,6 +101,10 @@ impl Waits {
             jams.explain(span, &bodies, &mut causes);
         }
         for (robot, cause) in causes.into_iter().enumerate() {
+            let cause = match cause {
+                Some(Cause::Fleet) => blockage(sim, &bodies, robot).or(cause),
+                _ => cause,
+            };
             // A wait that goes on after its place has cleared is still that wait.
             let is_vague = matches!(cause, Some(Cause::Fleet | Cause::Crowd(_)));
             let cause = self.robots[robot].cause.take().filter(|_| is_vague).or(cause);
@@ -138,7 +142,7 @@ impl Waits {
     fn awaited(&self, sim: &Sim, body: &BodyView) -> Option<Cause> {
         let names = self.wanted.get(&body.robot.node())?;
         let busiest = || {
-            let leader = sim.nodes().find(|node| node.leads(sim.clock_of(node.id())))?;
+            let leader = leader(sim)?;
             let usages = leader
                 .resource_usage(sim.clock_of(leader.id()))
                 .filter(|it| names.contains(&it.resource.name));
@@ -202,6 +206,25 @@ impl Waits {
                 .iter()
                 .map(|account| account.shown.iter().map(numbered).collect()),
         );
+    }
+}
+
+fn leader(sim: &Sim) -> Option<&Node> {
+    sim.nodes().find(|node| node.leads(sim.clock_of(node.id())))
+}
+
+/// What the leader names for a robot that has stood for long. It knows the sizes of robots, which the bodies' places do not show.
+fn blockage(sim: &Sim, bodies: &[BodyView], robot: usize) -> Option<Cause> {
+    let leader = leader(sim)?;
+    match leader.condition(sim.clock_of(leader.id()), bodies[robot].robot)? {
+        Condition::Blocked(Blockage::Robot(other)) => {
+            let is_broken = |body: &BodyView| body.robot == other && body.doing == Doing::Broken;
+            bodies.iter().position(is_broken).map(Cause::Broken)
+        }
+        Condition::Blocked(
+            Blockage::NoWay | Blockage::NoRoom(..) | Blockage::Closure(_) | Blockage::OffRoadmap,
+        ) => Some(Cause::NoWay),
+        _ => None,
     }
 }
 
