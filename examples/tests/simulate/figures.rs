@@ -296,5 +296,5 @@ fn a_mutex_group_is_named() {
     let folder = folder("figures-mutex");
     fs::write(folder.join("graph.yaml"), graph).unwrap();
     fs::write(folder.join("site.toml"), keys).unwrap();
-    assert_costliest(&figures(&folder, ""), "passage", "mutex group at (0.1, 0.0)");
+    assert_costliest(&figures(&folder, ""), "passage", "mutex group at (20.0, 20.0)");
 }

@@ -16,7 +16,7 @@ pub(super) enum Cause {
     Crowd(Point),
     /// A passage between these ends.
     Passage([Point; 2]),
-    /// The mutex group whose first area is at this point.
+    /// The mutex group that has this point.
     MutexGroup(Point),
     Station(Point),
     /// A resource, by its index.
@@ -73,6 +73,11 @@ impl Cause {
             .filter(|k| is_there(&resources[*k]))
             .min_by_key(|k| resources[*k].capacity)
             .map(Cause::Resource)
+    }
+
+    /// Whether it only says that no better cause was found.
+    pub(super) const fn is_vague(self) -> bool {
+        matches!(self, Cause::Fleet | Cause::Crowd(_))
     }
 
     /// Its kind in the summary, and its name.

@@ -9,12 +9,13 @@ use std::collections::BTreeMap;
 
 use fleet_core::drive::Standstill;
 use fleet_core::movement::Rules;
-use fleet_core::resource::{Region, Resource};
+use fleet_core::resource::Resource;
 use fleet_core::sim::{BodyView, Doing};
 use fleet_core::{Place, Point, Travel};
 
 use super::buckets::Buckets;
 use super::cause::Cause;
+use super::groups::Groups;
 use super::passages::Passages;
 
 /// Robots within this many steps of the roadmap hinder each other. Floor is granted about twice as far ahead.
@@ -29,8 +30,7 @@ pub(super) struct Jams {
     /// By passage.
     causes: Vec<Cause>,
     resources: Vec<Resource>,
-    /// The areas of all mutex groups, each with its group.
-    groups: Vec<(Region, Cause)>,
+    groups: Groups,
     travel: Box<dyn Travel>,
     /// By robot: where it was when its way was last looked at, its goal, and the passages ahead.
     ways: BTreeMap<usize, (Point, Point, Vec<Cause>)>,
@@ -47,13 +47,9 @@ struct Scene<'a> {
 
 impl Jams {
     pub(super) fn new(rules: &Rules, resources: &[Resource], travel: Box<dyn Travel>) -> Self {
-        let groups = rules.floors_for_one().flat_map(|areas| {
-            let group = |area: &Region| (area.grown(rules.tolerance()), Cause::MutexGroup(areas[0].min));
-            areas.iter().map(group)
-        });
         Jams {
             passages: Passages::new(rules.roadmap()),
-            groups: groups.collect(),
+            groups: Groups::new(rules),
             causes: Vec::new(),
             resources: resources.to_vec(),
             travel,
@@ -126,8 +122,9 @@ impl Jams {
     }
 
     fn passage(&mut self, here: Point) -> Option<Cause> {
-        if let Some((_, group)) = self.groups.iter().find(|(area, _)| area.contains(here)) {
-            return Some(*group);
+        if let Some(group) = self.groups.at(here) {
+            // A robot's wait for the lease of a door in the group is booked to that door too.
+            return Cause::of_zone(&self.resources, &[here]).or(Some(group));
         }
         let Some(number) = self.passages.at(here) else {
             return Cause::of_zone(&self.resources, &[here]);

@@ -2,6 +2,7 @@
 
 mod buckets;
 mod cause;
+mod groups;
 mod jams;
 mod passages;
 mod rows;

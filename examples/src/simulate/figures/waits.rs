@@ -101,13 +101,16 @@ impl Waits {
             jams.explain(span, &bodies, &mut causes);
         }
         for (robot, cause) in causes.into_iter().enumerate() {
+            let before = self.robots[robot].cause.take();
             let cause = match cause {
-                Some(Cause::Fleet) => blockage(sim, &bodies, robot).or(cause),
+                // A wait that goes on after its place has cleared is still that wait.
+                Some(vague) if vague.is_vague() => before
+                    .filter(|before| !before.is_vague())
+                    .or_else(|| blockage(sim, &bodies, robot))
+                    .or(before)
+                    .or(cause),
                 _ => cause,
             };
-            // A wait that goes on after its place has cleared is still that wait.
-            let is_vague = matches!(cause, Some(Cause::Fleet | Cause::Crowd(_)));
-            let cause = self.robots[robot].cause.take().filter(|_| is_vague).or(cause);
             if let Some(cause) = cause {
                 self.book(robot, cause, waited[robot], span);
             }
