@@ -407,14 +407,8 @@ impl Leader {
 
     pub(crate) fn view(&self, store: &Store, refused: Vec<RobotId>, now: Time, config: &Config) -> FloorView {
         let (rules, scene) = (&self.rules, self.scene(now, config));
-        let (_, mut table) = Log::read(store, 0, rules);
-        // People start a table by the robots that it lists. Those of the table before it may not have reported to this one.
-        if let Some(Term { draft, .. }) = &self.state.term
-            && !draft.is_started()
-            && draft.head.id != table.head.id
-        {
-            table = draft.clone();
-        }
+        let (log, stored) = Log::read(store, 0, rules);
+        let table = log.for_people(stored, self.state.term.as_ref().map(|term| &term.draft));
         let holder = |(robot, base): (RobotId, &Base)| {
             let steps = base.told(rules)?;
             let size = self.state.robots.get(&robot).map(Tracked::size);

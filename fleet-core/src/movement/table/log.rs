@@ -207,6 +207,18 @@ impl Log {
         self.table.is_none() && self.place.number > 0
     }
 
+    /// The table that was [read](Self::read), as people may see it. A leader has a `draft`.
+    ///
+    /// People start a table by the robots that it lists. One that is about to be replaced lists none, because the order would
+    /// start its successor, to which they have yet to report.
+    pub(in crate::movement) fn for_people(&self, mut stored: Table, draft: Option<&Table>) -> Table {
+        let is_replaced = self.has_gap() || draft.is_some_and(|draft| draft.head.id != stored.head.id);
+        if is_replaced && !stored.is_started() {
+            stored.bases.clear();
+        }
+        stored
+    }
+
     /// Whether no other leader is known to have written since.
     pub(in crate::movement) fn is_current(&self, store: &Store) -> bool {
         let is_known = |k: usize| store.get(FLOOR[k]).map_or(0, Document::version) <= self.versions[k];

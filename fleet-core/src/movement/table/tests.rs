@@ -113,6 +113,34 @@ fn a_missing_entry_is_noticed() {
 }
 
 #[test]
+fn a_waiting_table_lists_no_robot_once_it_is_to_be_replaced() {
+    let (rules, mut documents) = (rules(0.1), Documents::default());
+    let (mut log, mut draft) = documents.read(&rules);
+    for k in 0..4 {
+        draft
+            .bases
+            .insert(RobotId::from_u128(k), any_base(&mut Random::new(1)));
+        documents.write(&mut log, &draft, 1000);
+    }
+    let listed = |documents: &Documents, draft: Option<&Table>| {
+        let (log, stored) = documents.read(&rules);
+        log.for_people(stored, draft).holders().count()
+    };
+    assert_eq!([None, Some(&draft)].map(|it| listed(&documents, it)), [4, 4]);
+    assert_eq!(listed(&documents, Some(&Table::after(&draft, 8))), 0);
+
+    let lost = documents.0[2].take();
+    assert_eq!(listed(&documents, None), 0);
+
+    // A witness that has only missed an entry must not show an empty floor while robots drive.
+    documents.0[2] = lost;
+    draft.head.waits_for = None;
+    documents.write(&mut log, &draft, 1000);
+    documents.0[2] = None;
+    assert_eq!(listed(&documents, None), 3);
+}
+
+#[test]
 fn the_recorded_tables_of_both_formats_open_whole() {
     for file in [
         include_str!("../../../tests/formats/floor-1.txt"),
