@@ -50,6 +50,11 @@ impl BodyModel {
         self.dynamics
     }
 
+    /// The most metres by which the pose that the body tells is off.
+    pub(super) fn pose_error(&self) -> f64 {
+        self.noise + self.jump
+    }
+
     /// Lets the pose that the body tells be off by up to this many `metres`.
     ///
     /// # Errors

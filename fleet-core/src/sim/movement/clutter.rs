@@ -68,6 +68,10 @@ impl Clutter {
         self.model.is_none()
     }
 
+    pub(super) fn pose_error(&self) -> f64 {
+        self.model.map_or(0.0, |model| model.pose_error())
+    }
+
     pub(super) fn sift(&mut self, parts: &mut Parts<'_>) {
         parts.option("bodies", &mut self.model);
         parts.list("blocker", &mut self.blockers);

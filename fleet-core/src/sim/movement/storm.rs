@@ -273,7 +273,9 @@ impl FloorStorm {
         let calm = self.storm.calm();
         sim.tending.from = calm;
         for (robot, footprint) in self.storm.robots.iter().zip(&self.footprints) {
-            sim.set_footprint(robot.id(), *footprint);
+            // A13. In a hall rooms touch, so no gap between lanes makes up for an error that is not stated.
+            let stated = footprint.with_pose_error(self.clutter.pose_error());
+            sim.set_footprint(robot.id(), stated.expect("in range"));
         }
         self.clutter.put_into(sim);
         sim.attend(Time::ZERO, Duration::from_secs(15));
