@@ -123,7 +123,7 @@ impl Zones {
             hubs: Vec::new(),
             inside: Vec::new(),
         };
-        let single = zones.floors_for_one();
+        let single = zones.exclusive_floors();
         for zone in &mut zones.all {
             let doors = single
                 .iter()
@@ -149,7 +149,7 @@ impl Zones {
         Ok(zones)
     }
 
-    fn floors_for_one(&self) -> Vec<Vec<Floor>> {
+    fn exclusive_floors(&self) -> Vec<Vec<Floor>> {
         let for_one = self.all.iter().filter(|zone| !zone.is_shared());
         for_one.map(|zone| zone.floor.clone()).collect()
     }
@@ -159,7 +159,7 @@ impl Zones {
         let plain = self.plain.with_radius(radius)?;
         match self.hubs.is_empty() {
             true => Ok(plain),
-            false => Ok(plain.with_zones(&self.floors_for_one())?.contracted(&self.hubs)),
+            false => Ok(plain.with_zones(&self.exclusive_floors())?.contracted(&self.hubs)),
         }
     }
 

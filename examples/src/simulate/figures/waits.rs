@@ -102,16 +102,8 @@ impl Waits {
         }
         for (robot, cause) in causes.into_iter().enumerate() {
             let before = self.robots[robot].cause.take();
-            let cause = match cause {
-                // A wait that goes on after its place has cleared is still that wait.
-                Some(vague) if vague.is_vague() => before
-                    .filter(|before| !before.is_vague())
-                    .or_else(|| blockage(sim, &bodies, robot))
-                    .or(before)
-                    .or(cause),
-                _ => cause,
-            };
             if let Some(cause) = cause {
+                let cause = clearest(cause, before, || blockage(sim, &bodies, robot));
                 self.book(robot, cause, waited[robot], span);
             }
         }
@@ -210,6 +202,17 @@ impl Waits {
                 .map(|account| account.shown.iter().map(numbered).collect()),
         );
     }
+}
+
+/// The cause that is `found` now, unless that is vague. A wait that goes on after its place has cleared keeps the cause that
+/// it had `before`. The leader is asked last.
+fn clearest(found: Cause, before: Option<Cause>, of_leader: impl FnOnce() -> Option<Cause>) -> Cause {
+    let mut known = [Some(found), before].into_iter().flatten();
+    known
+        .find(|cause| !cause.is_vague())
+        .or_else(of_leader)
+        .or(before)
+        .unwrap_or(found)
 }
 
 fn leader(sim: &Sim) -> Option<&Node> {
