@@ -31,12 +31,12 @@ const LAYERS: &[(&str, &[&str])] = &[
     (
         "fleet-core/src",
         &[
-            "domain domain/limits domain/features domain/invalid domain/random domain/sorted",
+            "domain domain/custom domain/limits domain/features domain/invalid domain/random domain/sorted",
             "domain/ids domain/time domain/ability domain/load domain/place",
             "domain/action domain/details",
             "domain/task domain/robot domain/objective domain/standing domain/epoch domain/precedence",
             "domain/record domain/stop_result domain/regime domain/quorum planted",
-            "domain/bid domain/bundle domain/condition domain/holdup domain/waiting",
+            "domain/bid domain/bundle domain/condition domain/holdup domain/pricing domain/waiting",
             "message wire transport journal",
             "schedule urgency travel health bandwidth",
             "resource",

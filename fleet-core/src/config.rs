@@ -153,9 +153,12 @@ pub struct Config {
     pub chargers: Vec<Place>,
     /// The battery level below which an idle robot goes to charge, from 0 to 1. Default: 0.25. A robot goes sooner if it
     /// needs the charge for a task, or for the way to a charger.
+    ///
+    /// Above it, idle robots use the chargers among the [`resources`](Self::resources) that are free. They take all tasks
+    /// meanwhile, and give way to robots that need the charger.
     pub charge_below: OrderedFloat<f64>,
     /// The battery level at which a charging robot takes tasks again, from 0 to 1. Default: 0.9. At least
-    /// [`charge_below`](Self::charge_below).
+    /// [`charge_below`](Self::charge_below). Before that level, a robot leaves its charger only for a critical task.
     pub charge_to: OrderedFloat<f64>,
     /// How many bytes a second this node may send, unless it is a witness. Default: no limit.
     pub bandwidth: Bandwidth,

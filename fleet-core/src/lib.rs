@@ -152,7 +152,7 @@ pub mod wire;
 #[doc(hidden)]
 pub use domain::bundle;
 pub use domain::{ability, ids, limits, precedence};
-use domain::{action, details, features, random, sorted, stop_result};
+use domain::{action, custom, details, features, pricing, random, sorted, stop_result};
 use domain::{
     bid, condition, epoch, holdup, invalid, load, objective, place, quorum, record, regime, robot, standing,
     task, time, waiting,
@@ -177,13 +177,17 @@ pub use ledger::Phase;
 pub use load::Load;
 pub use message::Drain;
 pub use node::turn::Turn;
-pub use node::{ChangeError, ChangeId, ChargeError, ConfirmationId, Node, Report, ReportError, Subject};
+pub use node::{
+    ChangeError, ChangeId, ChargeError, ConfirmationId, Estimate, EstimateError, EstimateId, EstimatedBid,
+    Node, Report, ReportError, Subject,
+};
 pub use objective::{Cost, Objective, Terms};
 #[allow(deprecated)]
 pub use old_names::Panel;
 pub use output::{Event, Output, StopReason};
 pub use place::{Place, Point, Pose};
 pub use precedence::PrecedenceError;
+pub use pricing::{OwnPrice, OwnTerm, PriceList, Pricing};
 pub use quorum::Quorum;
 pub use regime::{Mode, Regime, Strategy};
 pub use robot::{Battery, BatterySpec, Robot, RobotSpec};

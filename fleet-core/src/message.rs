@@ -5,6 +5,7 @@
 
 pub(crate) mod briefing;
 mod details;
+pub(crate) mod prices;
 mod shortlist;
 
 use alloc::string::String;

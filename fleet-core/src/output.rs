@@ -51,7 +51,7 @@ pub enum Output {
 /// these in order.
 ///
 /// The events from [`Start`](Self::Start) to [`Resumed`](Self::Resumed) are orders to the robot on this node: a robot's
-/// program must obey them. The others are news.
+/// program must obey them. So is [`LeaveCharger`](Self::LeaveCharger). The others are news.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 #[non_exhaustive]
 pub enum Event {
@@ -295,6 +295,17 @@ pub enum Event {
     /// The task that this witness had under this id is refused, and a [different one](Self::Conflict) has taken its place.
     /// Later events with the id, [`Accepted`](Self::Accepted) too, are about that one.
     Displaced(TaskId),
+    /// These robots had [own prices](crate::Pricing) for a task. It follows [`Awarded`](Self::Awarded) at the coordinator.
+    #[non_exhaustive]
+    OwnPrices {
+        /// The awarded task.
+        task: TaskId,
+        /// What each robot has added, as the coordinator has last heard it.
+        robots: Vec<(RobotId, crate::pricing::OwnTerm)>,
+    },
+    /// The robot has no need of the charger to which it was [sent](Self::Charge), and another robot may. Stop charging or
+    /// driving there, and go on as an idle robot. It comes only after [`Node::allow_top_ups`](crate::Node::allow_top_ups).
+    LeaveCharger,
 }
 
 /// Why a node is kept out of the fleet.

@@ -35,6 +35,7 @@ mod planted;
 #[path = "shared/planted_search.rs"]
 mod planted_search;
 mod precedence;
+mod prices;
 mod replan;
 mod resources;
 mod roadmap;
@@ -50,6 +51,7 @@ mod search_reasons;
 mod settings;
 mod sim;
 mod task_change;
+mod top_up;
 mod transport;
 mod travel;
 mod turn;

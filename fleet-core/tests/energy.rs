@@ -181,7 +181,9 @@ fn a_plan_of_many_tasks_leaves_the_charge_for_the_way_back() {
 
 #[test]
 fn an_idle_robot_leaves_in_time_for_a_far_charger() {
-    for config in configs(&[0.0]) {
+    for mut config in configs(&[0.0]) {
+        // Otherwise the robot would go earlier, to top up.
+        config.charge_to = 0.7.into();
         let (_, seen) = run(config, &[robot(100.0, 0.7, 1.0)], &[], 130, 0);
         assert!(seen.times(Doing::ToCharger)[0] > Time::from_secs(50));
         assert_eq!(seen.times(Doing::Charging).len(), 1);

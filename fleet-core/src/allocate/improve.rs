@@ -160,6 +160,10 @@ impl Cluster<'_> {
         for (robot, start) in starts.into_iter().enumerate() {
             robots.push(self.robot(robot, &frozen[robot], start, clock));
         }
+        let priced = self.priced(&movable);
+        for (robot, pace) in priced.iter().zip(1..) {
+            robots[*robot].pace = pace;
+        }
         let mut routes: Routes = vec![Vec::new(); frozen.len()];
         let (mut rounds, mut done) = (0, 0);
         for urgency in urgencies {
@@ -175,6 +179,7 @@ impl Cluster<'_> {
                 cluster: self,
                 movable: &movable,
                 ways_back: &ways_back,
+                priced: &priced,
                 urgency,
                 clock,
             };
@@ -216,6 +221,18 @@ impl Cluster<'_> {
         (movable, given)
     }
 
+    /// The robots that have an own price for any of the tasks.
+    fn priced(&self, movable: &[Movable]) -> Vec<usize> {
+        let prices = Vec::from_iter(movable.iter().filter_map(|task| task.job.prices.as_ref()));
+        let is_priced = |robot: &usize| {
+            let schedule = self.schedules[*robot];
+            prices
+                .iter()
+                .any(|prices| schedule.own_price(Some(prices)).is_some())
+        };
+        (0..self.schedules.len()).filter(is_priced).collect()
+    }
+
     fn robot(&self, number: usize, frozen: &Frozen, start: u32, clock: Clock) -> Robot {
         let schedule = self.schedules[number];
         let mut robot = Robot::new(start);
@@ -236,6 +253,9 @@ impl Cluster<'_> {
                 metre: self.objective.energy * draw.metre,
                 second: self.objective.energy * draw.second,
             };
+        }
+        if schedule.slowness() > 1.0 {
+            robot.cost.metre += (schedule.objective().travel - self.objective.travel).max(0.0);
         }
         robot
     }
@@ -290,6 +310,8 @@ struct Tier<'a> {
     cluster: &'a Cluster<'a>,
     movable: &'a [Movable],
     ways_back: &'a [Arc<[f64]>],
+    /// The robots with own prices. Each has a pace of its own, from 1 on.
+    priced: &'a [usize],
     urgency: Urgency,
     clock: Clock,
 }
@@ -325,7 +347,9 @@ impl Tier<'_> {
             makespan: self.cluster.objective.makespan,
         };
         let model = Model::new(ways.clone(), robots.to_vec(), specs, weights).ok()?;
-        let model = model.with_ways_back(self.ways_back.to_vec());
+        let model = model
+            .with_ways_back(self.ways_back.to_vec())
+            .with_own_costs(self.own_costs(&tasks));
         let plan = |routes: &Routes| Solution {
             routes: routes
                 .iter()
@@ -359,6 +383,25 @@ impl Tier<'_> {
             .iter()
             .map(|route| route.iter().map(|visit| tasks[visit.0 as usize]).collect());
         Some((found.collect(), search.rounds()))
+    }
+
+    /// What each of the `tasks` costs more, for each pace.
+    fn own_costs(&self, tasks: &[usize]) -> Vec<f64> {
+        let mut costs = vec![0.0; if self.priced.is_empty() { 0 } else { tasks.len() }];
+        for robot in self.priced {
+            let cost = |task: &usize| {
+                self.cluster.schedules[*robot].own_cost(self.movable[*task].job.prices.as_ref())
+            };
+            costs.extend(tasks.iter().map(cost));
+        }
+        costs
+    }
+
+    /// The seconds of work on `job`, for each pace.
+    fn services(&self, job: &Job) -> Vec<f64> {
+        let usual: f64 = job.stops.iter().map(|stop| stop.service as f64 / 1e6).sum();
+        let own = |robot: &usize| usual + self.cluster.schedules[*robot].own_time(job) as f64 / 1e6;
+        [usual].into_iter().chain(self.priced.iter().map(own)).collect()
     }
 
     /// Returns what an average way to a task costs in `plan`: its metres, and the time by which it delays its route.
@@ -395,7 +438,7 @@ impl Tier<'_> {
         let mut stop = Stop::new(places.0);
         stop.place.1 = places.1;
         stop.metres = job.metres.0;
-        stop.service = vec![job.stops.iter().map(|stop| stop.service as f64 / 1e6).sum()];
+        stop.service = self.services(job);
         if job.release > Micros::MIN {
             stop.windows = vec![(self.clock.seconds(job.release), f64::INFINITY)];
         }
@@ -425,7 +468,7 @@ impl Tier<'_> {
             let (mut place, mut free) = (robot.start, robot.shift.0);
             for task in route {
                 let Movable { job, places, .. } = &self.movable[*task];
-                let service: f64 = job.stops.iter().map(|stop| stop.service as f64 / 1e6).sum();
+                let service = self.services(job)[robot.pace];
                 let arrive = free + ways.length(place, places.0) / robot.speed;
                 free = arrive.max(self.clock.seconds(job.release)) + service + job.metres.0 / robot.speed;
                 place = places.1;

@@ -10,11 +10,14 @@ use super::replan::{Effort, Routes, Snapshot};
 use super::search::{Budget, Rounds};
 use crate::ids::RobotId;
 use crate::invalid::{Invalid, Problem};
+use crate::pricing::valid_slowness;
 use crate::sorted::SortedSet;
 use crate::travel::Travel;
 
 /// The first byte of an encoded request or reply.
 const FORMAT: u8 = 1;
+/// That of a request in which robots have own prices. The slowness of each robot and the prices of each task follow it.
+const WITH_PRICES: u8 = 2;
 /// A scheduler renews no leases, so it can search this many times as long as a coordinator.
 const EXTRA_EFFORT: u64 = 4;
 
@@ -72,7 +75,12 @@ impl PlanRequest {
 
     /// Returns the request as bytes, to send to another machine.
     pub fn encode(&self) -> Vec<u8> {
-        encode(self)
+        let slowness = Vec::from_iter(self.snapshot.robots.iter().map(|one| one.slowness));
+        let prices = Vec::from_iter(self.snapshot.tasks.iter().map(|one| one.prices.clone()));
+        match slowness.iter().all(Option::is_none) && prices.iter().all(Option::is_none) {
+            true => encode(FORMAT, self),
+            false => encode(WITH_PRICES, &(self, slowness, prices)),
+        }
     }
 
     /// Reads what [`encode`](Self::encode) wrote.
@@ -80,7 +88,16 @@ impl PlanRequest {
     /// # Errors
     /// If the bytes are damaged, or have another version of the format.
     pub fn decode(bytes: &[u8]) -> Result<Self, Invalid> {
-        let request: Self = decode("request", bytes)?;
+        let (mut request, slowness, prices): (Self, Vec<Option<f64>>, Vec<_>) = match bytes {
+            [WITH_PRICES, ..] => decode("request", WITH_PRICES, bytes)?,
+            _ => (decode("request", FORMAT, bytes)?, Vec::new(), Vec::new()),
+        };
+        for (one, slowness) in request.snapshot.robots.iter_mut().zip(slowness) {
+            one.slowness = slowness.map(|stated| valid_slowness(stated).into());
+        }
+        for (one, prices) in request.snapshot.tasks.iter_mut().zip(prices) {
+            one.prices = prices;
+        }
         request.snapshot.objective.check()?;
         Ok(request)
     }
@@ -100,7 +117,7 @@ impl fmt::Debug for PlanRequest {
 impl PlanReply {
     /// Returns the reply as bytes, to send to another machine.
     pub fn encode(&self) -> Vec<u8> {
-        encode(self)
+        encode(FORMAT, self)
     }
 
     /// Reads what [`encode`](Self::encode) wrote.
@@ -108,17 +125,17 @@ impl PlanReply {
     /// # Errors
     /// If the bytes are damaged, or have another version of the format.
     pub fn decode(bytes: &[u8]) -> Result<Self, Invalid> {
-        decode("reply", bytes)
+        decode("reply", FORMAT, bytes)
     }
 }
 
-fn encode(value: &impl Serialize) -> Vec<u8> {
-    postcard::to_extend(value, alloc::vec![FORMAT]).expect("plain data is serialisable")
+fn encode(format: u8, value: &impl Serialize) -> Vec<u8> {
+    postcard::to_extend(value, alloc::vec![format]).expect("plain data is serialisable")
 }
 
-fn decode<T: DeserializeOwned>(what: &str, bytes: &[u8]) -> Result<T, Invalid> {
+fn decode<T: DeserializeOwned>(what: &str, format: u8, bytes: &[u8]) -> Result<T, Invalid> {
     let problem = match bytes {
-        [FORMAT, body @ ..] => match postcard::take_from_bytes(body) {
+        [first, body @ ..] if *first == format => match postcard::take_from_bytes(body) {
             Ok((value, [])) => return Ok(value),
             _ => "is damaged",
         },

@@ -1,5 +1,6 @@
 //! What a robot answers when it is asked for the price of a task.
 
+use alloc::string::String;
 use alloc::vec::Vec;
 
 use serde::{Deserialize, Serialize};
@@ -144,4 +145,14 @@ pub enum Decline {
         "has too small a battery for it and the way to a charger, even when full, or has no way to a charger"
     )]
     OutOfRange,
+    /// The robot's application [declines](crate::OwnPrice::declined) the task, for this reason. In an auction the robot
+    /// sends [`TooCostly`](Self::TooCostly), which earlier versions know, and the coordinator gives this reason.
+    #[error("declines: {0}")]
+    Own(#[serde(deserialize_with = "shown")] String),
+}
+
+/// A reason from another node is cut and cleaned like one's own.
+fn shown<'de, D: serde::Deserializer<'de>>(input: D) -> Result<String, D::Error> {
+    let price = crate::pricing::OwnPrice::declined(&String::deserialize(input)?);
+    Ok(price.refusal().unwrap_or_default().into())
 }

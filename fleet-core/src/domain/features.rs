@@ -30,6 +30,10 @@ impl Features {
     pub(crate) const CHARGER_ACCESS: Features = Features(1 << 9);
     /// A robot reads the speed limits of its steps.
     pub(crate) const LANE_LIMITS: Features = Features(1 << 10);
+    /// A witness takes the own prices of robots, and a robot answers a request for an estimate.
+    pub(crate) const PRICES: Features = Features(1 << 11);
+    /// An idle robot charges when the leader invites it, and gives way.
+    pub(crate) const TOP_UP: Features = Features(1 << 12);
     /// Those of this build.
     pub(crate) const OWN: Features = Self::COMMITMENTS
         .and(Self::PRESENCE)
@@ -41,7 +45,9 @@ impl Features {
         .and(Self::HALTS)
         .and(Self::BODY_STATE)
         .and(Self::CHARGER_ACCESS)
-        .and(Self::LANE_LIMITS);
+        .and(Self::LANE_LIMITS)
+        .and(Self::PRICES)
+        .and(Self::TOP_UP);
 
     pub(crate) const fn and(self, other: Features) -> Features {
         Features(self.0 | other.0)

@@ -9,6 +9,7 @@ pub(crate) mod bid;
 #[doc(hidden)]
 pub mod bundle;
 pub(crate) mod condition;
+pub(crate) mod custom;
 pub(crate) mod details;
 pub(crate) mod epoch;
 pub(crate) mod features;
@@ -20,6 +21,7 @@ pub(crate) mod load;
 pub(crate) mod objective;
 pub(crate) mod place;
 pub mod precedence;
+pub(crate) mod pricing;
 pub(crate) mod quorum;
 pub(crate) mod random;
 pub(crate) mod record;

@@ -70,6 +70,14 @@ impl Place {
     /// A robot counts as at a stop or a charger within this many metres. Real robots stop a little beside their goal.
     pub(crate) const ARRIVED: f64 = 0.5;
 
+    /// Whether a robot at this place has [arrived](Self::ARRIVED) at `goal`, by the straight way.
+    pub(crate) fn is_at(self, goal: Place) -> bool {
+        match (self.point(), goal.point()) {
+            (Some(here), Some(goal)) => here.distance(goal) <= Place::ARRIVED,
+            _ => self == goal,
+        }
+    }
+
     /// Creates the place at the point `x`, `y`, in metres.
     pub const fn at(x: f64, y: f64) -> Self {
         Place::Point(Point::new(x, y))

@@ -2,6 +2,7 @@
 
 use alloc::boxed::Box;
 use alloc::string::String;
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::time::Duration;
 
@@ -14,6 +15,7 @@ use crate::ledger::Outcome;
 use crate::movement::Footprint;
 use crate::output::StopReason;
 use crate::place::{Place, Point, Pose};
+use crate::pricing::Pricing;
 use crate::resource::Grant;
 use crate::settings::Parameters;
 use crate::task::Task;
@@ -162,6 +164,13 @@ pub trait Body {
     /// [`Monitor`](crate::health::Monitor) from within this method.
     fn health(&mut self) -> Vec<Status> {
         Vec::new()
+    }
+
+    /// Returns what the robot adds to its bids, such as wear or its skill at an action. By default it adds nothing.
+    ///
+    /// Each step asks, so keep it in a field and return a clone.
+    fn pricing(&self) -> Option<Arc<dyn Pricing>> {
+        None
     }
 
     /// Returns the whole state of the body. The robot loop reads it only in this way.
@@ -388,6 +397,10 @@ impl<B: Body + ?Sized> Body for Box<B> {
 
     fn health(&mut self) -> Vec<Status> {
         (**self).health()
+    }
+
+    fn pricing(&self) -> Option<Arc<dyn Pricing>> {
+        (**self).pricing()
     }
 
     fn read_state(&self) -> BodyState {

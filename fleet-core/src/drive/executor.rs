@@ -56,6 +56,8 @@ pub struct Executor<B: Body> {
     work: Work,
     load: LoadCheck,
     reports: Reports,
+    /// Whether the body has ever had own prices.
+    has_priced: bool,
 }
 
 impl<B: Body> Executor<B> {
@@ -74,6 +76,7 @@ impl<B: Body> Executor<B> {
             work: Work::default(),
             load: LoadCheck::default(),
             reports: Reports::default(),
+            has_priced: false,
         }
     }
 
@@ -361,8 +364,11 @@ impl<B: Body> Executor<B> {
             true => Intent::Stand,
             false => self.goal.intent(self.stage),
         };
+        let pricing = self.machine.body().pricing();
+        self.has_priced |= pricing.is_some();
         Query {
             state,
+            pricing: self.has_priced.then_some(pricing),
             is_unsafe: self.doubts.is_unsafe(),
             map: self.doubts.new_map(),
             is_suspended: self.doubts.is_suspended(),

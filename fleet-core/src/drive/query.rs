@@ -1,5 +1,6 @@
 //! What an executor tells its node and asks it. Each exchange takes one turn of the node, which may be on another thread.
 
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::fmt;
 use core::time::Duration;
@@ -14,6 +15,7 @@ use crate::ids::TaskId;
 use crate::movement::{BodyNews, Intent, Posture, Trouble, Way};
 use crate::node::turn::Turn;
 use crate::place::{Place, Point};
+use crate::pricing::Pricing;
 use crate::resource::{Grant, Purpose};
 use crate::time::UtcTime;
 
@@ -149,6 +151,8 @@ pub(super) struct Query {
     pub(super) drive: Option<Place>,
     pub(super) resource_changes: u64,
     pub(super) news: BodyNews,
+    /// That of the body, if it has ever had one. Otherwise the node keeps what the program has given it.
+    pub(super) pricing: Option<Option<Arc<dyn Pricing>>>,
     /// The ends of a drive that has just arrived, and how long it has taken.
     pub(super) driven: Option<([Place; 2], Duration)>,
 }
@@ -259,6 +263,10 @@ impl Query {
         } else if self.state.pose.is_none() && turn.node.takes_tasks() {
             self.is_suspended = true;
             turn.node.take_tasks(false);
+        }
+        turn.node.allow_top_ups();
+        if let Some(pricing) = self.pricing.take() {
+            turn.node.set_pricing(pricing);
         }
         if let Some(hash) = self.map {
             turn.node.set_map(hash);

@@ -181,6 +181,10 @@ impl<'a> Line<'a> {
             Event::Holdups { task, robots } => Line::debug("the bids included detours or queues")
                 .task(*task)
                 .detail(robots),
+            Event::OwnPrices { task, robots } => {
+                Line::debug("robots had own prices").task(*task).detail(robots)
+            }
+            Event::LeaveCharger => Line::debug("leave the charger").robot(me),
             Event::Unsold { task, declined } => {
                 let line = Line::debug("no robot can take the task now");
                 line.task(*task).detail(declined)

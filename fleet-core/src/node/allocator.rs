@@ -2,8 +2,9 @@
 
 use alloc::sync::Arc;
 
-use super::{Custom, Node};
+use super::Node;
 use crate::allocate::custom::CustomAllocator;
+use crate::custom::Custom;
 use crate::invalid::{Invalid, Problem};
 use crate::regime::Strategy;
 

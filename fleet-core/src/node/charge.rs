@@ -1,4 +1,6 @@
 //! People's order to a robot to charge. A witness passes it on, and the robot says whether it obeys.
+//!
+//! The same frames carry what the leader says of [free chargers](super::top_up).
 
 use serde::{Deserialize, Serialize};
 
@@ -22,6 +24,10 @@ pub(crate) enum ChargeMessage {
     /// The order that the witness took at this time of its clock. The time only names the order.
     Order(u64),
     Answer(u64, Result<(), ChargeError>),
+    /// A charger is free, and the robot is the emptiest of those that are idle.
+    TopUp,
+    /// Another robot needs the charger that this one holds while it is idle.
+    GiveWay,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -67,7 +73,7 @@ impl ChargeOrders {
     }
 }
 
-fn send(to: NodeId, message: ChargeMessage, cx: &mut Context<'_>) {
+pub(super) fn send(to: NodeId, message: ChargeMessage, cx: &mut Context<'_>) {
     cx.out
         .send_extension(Destination::Node(to), Class::Control, KIND, &message);
 }
@@ -115,12 +121,15 @@ impl Turn<'_> {
 
 impl Parts<'_> {
     pub(super) fn handle_charge(&mut self, from: NodeId, message: ChargeMessage, cx: &mut Context<'_>) {
+        let is_advice = self.extensions.top_ups.is_allowed && cx.config.is_witness(from);
         match (message, self.robot.as_mut()) {
             (ChargeMessage::Order(given), Some(robot)) if cx.config.is_witness(from) => {
                 let answer = robot.go_to_charge(cx);
                 send(from, ChargeMessage::Answer(given, answer), cx);
             }
-            (ChargeMessage::Order(_), _) => {}
+            (ChargeMessage::TopUp, Some(robot)) if is_advice => robot.top_up(cx),
+            (ChargeMessage::GiveWay, Some(robot)) if is_advice => robot.give_way(cx),
+            (ChargeMessage::Order(_) | ChargeMessage::TopUp | ChargeMessage::GiveWay, _) => {}
             (ChargeMessage::Answer(given, answer), _) => {
                 self.extensions
                     .charge_orders

@@ -27,6 +27,10 @@ pub(super) struct Extensions {
     pub(super) settings: super::settings::LiveSettings,
     pub(super) updates: super::updates::Updates,
     pub(super) charge_orders: super::charge::ChargeOrders,
+    pub(super) top_ups: super::top_up::TopUps,
+    pub(super) estimates: super::estimates::Estimates,
+    /// The restart count and the number of the last heartbeat that a notice of own prices could follow.
+    pub(super) priced_beat: (u32, u32),
     pub(super) changes: super::task_change::Changes,
     pub(super) confirmations: super::confirmation::Attempts,
     pub(super) halts: super::halts::Halts,
@@ -57,6 +61,7 @@ impl Extensions {
             .chain(self.resources.next_timeout())
             .chain(self.updates.next_timeout())
             .chain(self.movement.next_timeout())
+            .chain(self.estimates.next_timeout())
             .chain(self.changes.next_timeout())
             .chain(self.confirmations.next_timeout())
             .chain(self.halts.next_timeout())
@@ -112,6 +117,12 @@ impl Parts<'_> {
             Some(crate::message::briefing::KIND) => {
                 self.handle_briefing(from, wire::decode_extension(frame, limit)?, cx)?
             }
+            Some(crate::message::prices::KIND) => {
+                self.handle_prices(from, wire::decode_extension(frame, limit)?, cx)
+            }
+            Some(super::estimates::KIND) => {
+                self.handle_estimate(from, wire::decode_extension(frame, limit)?, cx)
+            }
             Some(super::halts::KIND) => self.handle_halts(from, wire::decode_extension(frame, limit)?, cx),
             _ => return Err(FrameError::Damaged),
         }
@@ -130,12 +141,15 @@ impl Parts<'_> {
         let coordinator = self.coordinator.as_ref().filter(|_| is_admitted);
         self.extensions.changes.step(coordinator, cx);
         self.extensions.confirmations.step(is_admitted, cx);
+        self.extensions.estimates.step(cx);
         if !is_admitted {
             return;
         }
         if let Some(robot) = self.robot {
             robot.step_commitments(cx);
         }
+        self.step_prices(cx);
+        self.step_top_ups(cx);
         self.step_orders(cx);
         self.step_store(cx);
         self.step_movement(cx);

@@ -26,6 +26,7 @@ mod documents;
 mod drops;
 mod energy;
 mod enter;
+mod estimates;
 mod extensions;
 mod follow;
 mod gate;
@@ -35,6 +36,7 @@ mod hearing;
 mod mode;
 mod movement;
 mod orders;
+mod prices;
 mod readiness;
 mod recording;
 mod regime;
@@ -47,6 +49,7 @@ mod scheduler;
 mod settings;
 mod store;
 mod task_change;
+mod top_up;
 mod trial;
 pub(crate) mod turn;
 mod updates;
@@ -55,13 +58,13 @@ mod waiting;
 use alloc::boxed::Box;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
-use core::hash::{Hash, Hasher};
 use core::time::Duration;
 
 pub use crate::orders::ChargeError;
 pub use confirmation::{ConfirmationId, Subject};
 use drops::DropCounts;
 pub use drops::{DropCause, Drops};
+pub use estimates::{Estimate, EstimateError, EstimateId, EstimatedBid};
 use gate::Gate;
 use hearing::Hearing;
 use mode::Ladder;
@@ -76,6 +79,7 @@ use crate::allocate::custom::CustomAllocator;
 use crate::bandwidth::Limiter;
 use crate::config::Config;
 use crate::context::Calendar;
+use crate::custom::Custom;
 use crate::epoch::Epoch;
 use crate::ids::{NodeId, RobotId, TaskId};
 use crate::invalid::{Invalid, Problem};
@@ -552,28 +556,6 @@ impl Node {
     pub fn is_clear(&self) -> bool {
         self.robot.as_ref().is_none_or(RobotRole::is_clear)
     }
-}
-
-/// Code of the application: equal to itself only.
-#[derive(Debug)]
-struct Custom<T: ?Sized>(Arc<T>);
-
-impl<T: ?Sized> Clone for Custom<T> {
-    fn clone(&self) -> Self {
-        Custom(Arc::clone(&self.0))
-    }
-}
-
-impl<T: ?Sized> PartialEq for Custom<T> {
-    fn eq(&self, other: &Self) -> bool {
-        Arc::ptr_eq(&self.0, &other.0)
-    }
-}
-
-impl<T: ?Sized> Eq for Custom<T> {}
-
-impl<T: ?Sized> Hash for Custom<T> {
-    fn hash<H: Hasher>(&self, _state: &mut H) {}
 }
 
 fn not_a_robot(field: &str) -> Invalid {

@@ -60,6 +60,7 @@ pub(super) enum Input<'a> {
     Order(Time, crate::orders::Order),
     Finish(Time, crate::orders::Order, Vec<u8>, Vec<super::Subject>),
     Marker(u64),
+    Estimate(Time, Box<Task>),
 }
 
 /// The inputs of a coordinator between two calls of [`Node::take_recording`], with a checksum of its decisions.

@@ -150,6 +150,7 @@ impl Replay {
             Input::Finish(now, order, answer, subjects) => {
                 _ = node.as_mut()?.finish_order(now, &order, answer, subjects, travel)
             }
+            Input::Estimate(now, task) => _ = node.as_mut()?.begin_estimate(now, *task, travel),
             Input::Marker(marker) => node.as_mut()?.handle_marker(marker),
             Input::Strategy(now, strategy) => node.as_mut()?.set_strategy(now, strategy, travel),
             Input::Witnesses(now, edition, old, new) => {

@@ -13,6 +13,7 @@ use super::{
 use crate::ids::NodeId;
 use crate::planted::{self, Bug};
 use crate::sorted::{Sort, SortedMap, SortedSet};
+use crate::task::Priority;
 use crate::time::Time;
 
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
@@ -122,16 +123,7 @@ impl Queue {
 
     /// What the robot on `node` has waited for since its restart `boot`: its need, and the resources that are planned for it.
     pub(crate) fn wanted_by(&self, node: NodeId, boot: u32, now: Time) -> Option<(&Need, &[String])> {
-        let first = Ticket {
-            process: 0,
-            boot: 0,
-            number: 0,
-        };
-        let own = self
-            .entries
-            .range((node, first)..)
-            .take_while(|(key, _)| key.0 == node);
-        let own = own.filter(|(key, entry)| {
+        let own = self.requests_of(node).filter(|(key, entry)| {
             key.1.boot == boot && entry.until > now && entry.request.watched.is_none()
         });
         let waits = own.filter_map(|(_, entry)| match &entry.request.stage {
@@ -140,6 +132,27 @@ impl Queue {
         });
         // The release of an earlier request may be lost.
         waits.max_by_key(|(heard, _)| *heard).map(|(_, wanted)| wanted)
+    }
+
+    /// Whether the robot on `node` holds a charger only because that was free. No other request for one has the lowest priority.
+    pub(crate) fn tops_up(&self, node: NodeId, resources: &[Resource], now: Time) -> bool {
+        let is_charger =
+            |name: &String| site::find(resources, name).is_some_and(|it| it.kind == site::Kind::Charger);
+        self.requests_of(node).any(|(_, Queued { request, until, .. })| {
+            let holds = request.stage.grant().is_some() && request.stage.first_name().is_some_and(is_charger);
+            holds && *until > now && request.priority == Priority::Low && request.watched.is_none()
+        })
+    }
+
+    fn requests_of(&self, node: NodeId) -> impl Iterator<Item = (&Key, &Queued)> {
+        let first = Ticket {
+            process: 0,
+            boot: 0,
+            number: 0,
+        };
+        self.entries
+            .range((node, first)..)
+            .take_while(move |(key, _)| key.0 == node)
     }
 
     /// The forecast of the turn of a waiting request.

@@ -46,6 +46,7 @@ impl Errand {
     /// `None` if more than ways counts for `job`.
     pub(crate) fn of(job: &Job, objective: &Objective) -> Option<Errand> {
         let ways_only = job.deadline == NEVER
+            && job.prices.is_none()
             && (job.due == NEVER || objective.tardiness == 0.0)
             && objective.waiting(job.weight.0, job.haste.0) == 0.0
             && (job.peak, job.dip) == (Load::ZERO, Load::ZERO);

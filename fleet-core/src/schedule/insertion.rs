@@ -48,6 +48,7 @@ impl Insertion {
 struct Trial<'a> {
     job: &'a Job,
     span: Micros,
+    own_cost: f64,
     /// Whether no term but travel can be negative: the task's waiting begins before it can end.
     only_ways_save: bool,
 }
@@ -96,7 +97,8 @@ impl Schedule {
     ) -> Result<Insertion, Decline> {
         let trial = Trial {
             job,
-            span: job.span(self.speed.0),
+            span: job.span(self.speed.0).saturating_add(self.own_time(job)),
+            own_cost: self.own_cost(job.prices.as_ref()),
             only_ways_save: job.since <= self.start.at.as_micros().max(job.release),
         };
         if let Some(errand) = Errand::of(job, &self.objective).filter(|errand| self.takes_by_ways(errand)) {
@@ -234,7 +236,7 @@ impl Schedule {
         let objective = &self.objective;
         let weight = job.weight();
         let terms = Terms {
-            travel: objective.travel * added,
+            travel: objective.travel * added + trial.own_cost,
             flowtime: objective.waiting(weight, job.haste.0) * seconds(end.saturating_sub(job.since)) + flow,
             makespan: objective.makespan * seconds(finish.saturating_sub(job.since)),
             tardiness: objective.tardiness * weight * lateness(end, job.due) + late,

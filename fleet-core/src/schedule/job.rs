@@ -6,6 +6,7 @@ use super::visit::Finish;
 use crate::load::Load;
 use crate::objective::Objective;
 use crate::place::Place;
+use crate::pricing::OwnPrices;
 use crate::standing::{Standing, Urgency};
 use crate::task::Task;
 use crate::time::{UtcTime, micros};
@@ -45,6 +46,7 @@ pub struct Job {
     pub(crate) dip: Load,
     /// Metres from the first stop to the last.
     pub(crate) metres: ordered_float::OrderedFloat<f64>,
+    pub(crate) prices: Option<OwnPrices>,
 }
 
 impl Job {
@@ -128,7 +130,13 @@ impl Job {
             peak,
             dip,
             metres: metres.into(),
+            prices: None,
         }
+    }
+
+    pub(crate) fn with_prices(mut self, prices: Option<OwnPrices>) -> Self {
+        self.prices = prices;
+        self
     }
 
     /// Returns the number by which schedules know the task.

@@ -27,6 +27,7 @@ mod first;
 mod holdups;
 mod insertion;
 pub(crate) mod job;
+mod own_price;
 mod reach;
 mod rebuild;
 mod recharge;
@@ -52,6 +53,7 @@ pub use room::Quote;
 use visit::Visit;
 
 use crate::holdup::Holdups;
+use crate::ids::RobotId;
 use crate::load::Load;
 use crate::objective::{Objective, Terms};
 use crate::place::Place;
@@ -129,7 +131,11 @@ pub struct Planned {
 /// ```
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Schedule {
+    robot: RobotId,
     speed: OrderedFloat<f64>,
+    /// What a metre costs the fleet, and how many times as much it costs this robot. `objective` has the product.
+    metre: OrderedFloat<f64>,
+    slowness: OrderedFloat<f64>,
     capacity: Load,
     battery: Option<Battery>,
     chargers: Option<Arc<Chargers>>,
@@ -152,7 +158,10 @@ impl Schedule {
     /// Creates an empty schedule for `robot`, whose costs follow from `objective`.
     pub fn new(robot: &Robot, objective: Objective, start: Start) -> Self {
         let mut schedule = Schedule {
+            robot: robot.id(),
             speed: robot.speed().into(),
+            metre: objective.travel.into(),
+            slowness: OrderedFloat(1.0),
             capacity: robot.capacity(),
             battery: robot.battery().copied(),
             chargers: None,
@@ -243,7 +252,8 @@ impl Schedule {
     /// O(visits with due times squared) at worst.
     pub fn insert(&mut self, job: &Job, insertion: &Insertion) {
         let gap = insertion.gap;
-        self.visits.splice(gap..gap, visit::visits(job));
+        self.visits
+            .splice(gap..gap, visit::visits(job, self.own_time(job)));
         self.visits[gap].leg = insertion.leg_in;
         if let Some(next) = self.visits.get_mut(gap + job.stops.len()) {
             next.leg = insertion.leg_out;
@@ -371,6 +381,7 @@ impl Schedule {
             terms.energy = self.objective.energy * self.energy(battery);
         }
         for visit in &self.visits {
+            terms.travel += self.own_cost(visit.prices.as_ref());
             let Some(finish) = &visit.finish else { continue };
             let weight = finish.weight.0;
             terms.flowtime += self.objective.waiting(weight, finish.haste.0)
@@ -419,7 +430,7 @@ impl Schedule {
             visit.ride = ride(visit.leg.0, self.speed.0);
             visit.arrive = free.saturating_add(visit.ride);
             visit.begin = visit.arrive.max(visit.open);
-            visit.end = visit.begin.saturating_add(visit.service);
+            visit.end = visit.begin.saturating_add(visit.service + visit.own_time);
             visit.load_after = load + visit.load;
             (free, load, metres) = (visit.end, visit.load_after, metres + visit.leg.0);
         }

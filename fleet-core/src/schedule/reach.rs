@@ -26,7 +26,7 @@ pub(crate) struct Trip {
     pub(super) last: Place,
     /// From the arrival at the first stop to the end of the work at the last.
     pub(super) metres: f64,
-    pub(super) seconds: f64,
+    pub(crate) seconds: f64,
     /// Seconds from now until the work may begin.
     pub(crate) wait: f64,
 }

@@ -64,7 +64,7 @@ impl Schedule {
         for job in jobs {
             let leg = way(travel, other.place_before(other.visits.len()), job.first())?;
             let first = other.visits.len();
-            other.visits.extend(visit::visits(job));
+            other.visits.extend(visit::visits(job, self.own_time(job)));
             other.visits[first].leg = leg.into();
         }
         other.retime();

@@ -8,7 +8,7 @@ use ordered_float::OrderedFloat;
 
 use super::Schedule;
 use super::delay::seconds;
-use super::job::ride;
+use super::job::{Job, ride};
 use super::reach::{Reach, Trip};
 use crate::objective::Terms;
 use crate::place::Place;
@@ -99,6 +99,13 @@ impl Schedule {
         };
         let left = reach.battery.joules() - reach.reserve() + allowance - self.energy(&reach.battery);
         !reach.gets_back((self.start.place, self.end_place()), left, travel)
+    }
+
+    /// `job` alone as a trip of this robot, which may begin at once.
+    pub(crate) fn trip_for(&self, job: &Job) -> Trip {
+        let mut trip = Trip::of(job, self.speed.0);
+        trip.seconds += seconds(self.own_time(job));
+        trip
     }
 
     /// All visits as one trip, which may begin at once.

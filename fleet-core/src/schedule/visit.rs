@@ -6,6 +6,7 @@ use super::Schedule;
 use super::job::{Job, JobStop, Micros, NEVER};
 use crate::load::Load;
 use crate::place::Place;
+use crate::pricing::OwnPrices;
 use crate::standing::Urgency;
 
 /// What applies when a task is finished. Only the last stop of a task has one.
@@ -29,6 +30,9 @@ pub(crate) struct Visit {
     /// Earliest beginning.
     pub(crate) open: Micros,
     pub(crate) service: Micros,
+    /// At the first stop of a task: what robots add for the task, and the time that this robot adds.
+    pub(crate) prices: Option<OwnPrices>,
+    pub(crate) own_time: Micros,
     pub(crate) load: Load,
     /// Metres and time from the place before.
     pub(crate) leg: OrderedFloat<f64>,
@@ -68,8 +72,8 @@ impl Visit {
     }
 }
 
-/// The visits of `job`, without times.
-pub(crate) fn visits(job: &Job) -> impl Iterator<Item = Visit> + '_ {
+/// The visits of `job`, without times, for a robot that needs its `own_time` more.
+pub(crate) fn visits(job: &Job, own_time: Micros) -> impl Iterator<Item = Visit> + '_ {
     let last = job.stops.len() - 1;
     job.stops.iter().enumerate().map(move |(k, stop)| Visit {
         key: job.key(),
@@ -85,6 +89,8 @@ pub(crate) fn visits(job: &Job) -> impl Iterator<Item = Visit> + '_ {
         }),
         open: if k == 0 { job.release } else { Micros::MIN },
         service: stop.service,
+        prices: job.prices.as_ref().filter(|_| k == 0).cloned(),
+        own_time: if k == 0 { own_time } else { 0 },
         load: stop.load,
         leg: stop.leg,
         ride: 0,
@@ -111,13 +117,8 @@ pub(crate) fn job(visits: &[Visit]) -> Option<Job> {
         load: visit.load,
     };
     let stops = visits.iter().enumerate().map(stop).collect();
-    Some(Job::from_parts(
-        first.key,
-        stops,
-        first.open,
-        finish,
-        first.urgency,
-    ))
+    let job = Job::from_parts(first.key, stops, first.open, finish, first.urgency);
+    Some(job.with_prices(first.prices.clone()))
 }
 
 impl Schedule {

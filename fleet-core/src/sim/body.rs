@@ -15,6 +15,7 @@ use crate::ids::TaskId;
 use crate::load::Load;
 use crate::movement::Footprint;
 use crate::place::{Place, Point, Pose};
+use crate::pricing::{Pricing, valid_slowness};
 use crate::robot::{Battery, Robot};
 use crate::settings::Parameters;
 use crate::sorted::SortedMap;
@@ -32,6 +33,8 @@ pub(super) struct Body {
     speed: f64,
     /// The speed without a limit.
     pub(super) top_speed: f64,
+    /// Says how much longer its work takes.
+    skill: Option<Arc<dyn Pricing>>,
     battery: Option<Battery>,
     /// Seconds from empty to full.
     charging_time: f64,
@@ -106,6 +109,7 @@ impl Body {
             heading: robot.pose().heading(),
             speed: robot.speed(),
             top_speed: robot.speed(),
+            skill: None,
             battery: robot.battery().copied(),
             charging_time: charging_time.as_secs_f64().max(1.0),
             command: Command::Stand,
@@ -349,6 +353,11 @@ impl Body {
         self.time.after(self.doing, seconds, motion)
     }
 
+    pub(super) fn slow_down(&mut self, truth: Arc<dyn Pricing>) {
+        self.top_speed /= valid_slowness(truth.slowness());
+        (self.speed, self.skill) = (self.speed.min(self.top_speed), Some(truth));
+    }
+
     pub(super) fn set_charging_time(&mut self, time: Duration) {
         self.charging_time = time.as_secs_f64().max(1.0);
     }
@@ -558,7 +567,9 @@ impl drive::Body for Body {
     fn work(&mut self, task: &Task, stop: usize) {
         self.action = (stop, task.action(stop).cloned());
         self.stop = (stop, task.stops()[stop].load, stop + 1 == task.stops().len());
-        self.obey(Command::Work(task.id()), task.stops()[stop].service);
+        let skill = self.skill.as_ref().filter(|_| stop == 0);
+        let longer = skill.map_or(Duration::ZERO, |skill| skill.price(task).time());
+        self.obey(Command::Work(task.id()), task.stops()[stop].service + longer);
     }
 
     fn result(&mut self) -> Option<String> {

@@ -42,6 +42,7 @@ mod parts;
 mod person;
 mod physics;
 mod piloted;
+mod pricing;
 mod process;
 mod recording;
 mod resources;

@@ -14,6 +14,7 @@ use crate::journal::{Journal, MemoryStorage};
 use crate::ledger;
 use crate::movement::Rules;
 use crate::node::Node;
+use crate::pricing::Pricing;
 use crate::robot::Robot;
 use crate::time::Time;
 
@@ -30,6 +31,7 @@ pub(super) struct Program {
     /// Where the numbers of its processes come from.
     pub(super) numbers: u64,
     pub(super) allocator: Option<Arc<dyn CustomAllocator>>,
+    pub(super) pricing: Option<Arc<dyn Pricing>>,
     pub(super) rules: Option<Rules>,
 }
 
@@ -180,6 +182,7 @@ impl Slot {
         if let Some(allocator) = &self.program.allocator {
             node.set_allocator(Arc::clone(allocator))?;
         }
+        node.set_pricing(self.program.pricing.clone());
         self.starts += 1;
         // A process that ended before the others had answered leaves that to the next one.
         let copied = self.copied.take().unwrap_or(memory && self.node.is_copy());

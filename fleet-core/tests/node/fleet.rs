@@ -20,7 +20,7 @@ pub(crate) const CHIEF: NodeId = NodeId::from_u128(1000);
 
 /// The kinds of the frames that carry documents, commitments, changes of tasks, whom witnesses hear, confirmations,
 /// briefings and halts.
-const EXTENSIONS: [u8; 7] = [65, 68, 74, 75, 76, 77, 78];
+const EXTENSIONS: [u8; 9] = [65, 68, 74, 75, 76, 77, 78, 79, 80];
 
 /// A message on its way: from, to, what.
 pub(crate) type Lose = Box<dyn FnMut(NodeId, NodeId, &Message) -> bool>;

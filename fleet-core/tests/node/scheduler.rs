@@ -1,10 +1,13 @@
 //! A coordinator that leaves the search for better plans to a scheduler.
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use fleet_core::allocate::search::Rounds;
 use fleet_core::allocate::{PlanReply, PlanRequest};
-use fleet_core::{Config, Euclidean, Event, Place, Scheduling, Stop, Strategy, TaskSpec};
+use fleet_core::{
+    Config, Euclidean, Event, OwnPrice, Place, PriceList, Scheduling, Stop, Strategy, TaskSpec,
+};
 use serde_json::json;
 
 use crate::node::fleet::{CHIEF, Fleet, robot, robot_id, task, task_id};
@@ -60,6 +63,25 @@ fn robots_get_their_tasks_as_soon_as_the_scheduler_replies() {
         let reply = reply(&mut fleet);
         fleet.chief().handle_plan(reply);
         fleet.wait(1.5, |fleet| (1..=2).all(|k| fleet.owner(k) == Some(k)));
+    }
+}
+
+#[test]
+fn a_scheduler_plans_with_the_own_prices_of_the_robots() {
+    let costly = PriceList::new().with_each_task(OwnPrice::new().with_cost(500.0));
+    for prices in [costly, PriceList::new().with_slowness(50.0).unwrap()] {
+        let mut fleet = with_scheduler(PLANNERS[0]);
+        fleet.robot(1).set_pricing(Some(Arc::new(prices)));
+        fleet.run(3.0);
+        fleet.submit(task(1, 10.0));
+        fleet.submit(task(2, 90.0));
+        fleet.wait(1.0, |fleet| !requests(fleet).is_empty());
+        let (sent, bytes) = (requests(&fleet).remove(0), requests(&fleet)[0].encode());
+        assert_eq!((bytes[0], &PlanRequest::decode(&bytes).unwrap()), (2, &sent));
+        assert!((0..bytes.len()).all(|at| PlanRequest::decode(&bytes[..at]).is_err()));
+        let reply = reply(&mut fleet);
+        fleet.chief().handle_plan(reply);
+        fleet.wait(1.5, |fleet| (1..=2).all(|k| fleet.owner(k) == Some(2)));
     }
 }
 

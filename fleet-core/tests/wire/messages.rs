@@ -169,6 +169,7 @@ fn decline() -> impl Strategy<Value = Decline> {
         Decline::Team,
         Decline::Failed,
         Decline::OutOfRange,
+        Decline::Own("worn".into()),
     ];
     prop_oneof![
         ability().prop_map(Decline::Needs),

@@ -142,7 +142,7 @@ impl Replanner {
                 };
                 let choice = filling
                     .prefix
-                    .and_then(|(_, end)| candidates.best(end, suits, travel));
+                    .and_then(|(_, end)| candidates.best(end, &self.seats[seat].schedule, suits, travel));
                 // Robots at one depot all want the same task. If each chose again after each take, the work would grow
                 // with the square of the fleet. So one that has lost often goes first.
                 choices.extend(choice.map(|choice| Reverse((misses[seat] < MISSES, choice, seat))));
@@ -223,7 +223,7 @@ impl Replanner {
     /// Brings the prefix of a route up to this class, and returns whether the robot takes another task.
     fn has_room(&self, seat: usize, filling: &mut Filling, class: Class, backlog: &Backlog) -> bool {
         let seat = &self.seats[seat];
-        let (schedule, speed) = (&seat.schedule, seat.robot.speed());
+        let schedule = &seat.schedule;
         // If the prefix is the whole route, no lesser class changes it.
         let known = filling.prefix.filter(|(tasks, _)| *tasks == schedule.not_begun());
         let (tasks, end) = known.unwrap_or_else(|| {
@@ -234,7 +234,7 @@ impl Replanner {
             let (tasks, place, at) =
                 ends.fold(start, |(tasks, ..), visit| (tasks + 1, visit.place, visit.end));
             let free = backlog.seconds_until(at).max(0.0);
-            (tasks, End { place, free, speed })
+            (tasks, End { place, free })
         });
         filling.prefix = Some((tasks, end));
         // A robot whose charge is used up by its route takes more after it has charged.
@@ -253,6 +253,7 @@ impl Replanner {
     ) -> bool {
         let (one, schedule) = (&entry.one, &self.seats[seat].schedule);
         let job = Job::new(self.next, &one.task, &one.standing, travel).ok_or(Decline::Unreachable);
+        let job = job.map(|job| job.with_prices(one.prices.clone()));
         match job.and_then(|job| Ok((schedule.quote(&job, travel)?, job))) {
             Ok((quote, job)) if self.add(one, travel) => {
                 self.waiting.remove(&job.key());

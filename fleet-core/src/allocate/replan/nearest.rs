@@ -10,14 +10,14 @@ use super::snapshot::TaskInPlan;
 use crate::load::Load;
 use crate::place::{Place, Point};
 use crate::robot::Robot;
+use crate::schedule::Schedule;
 use crate::travel::{Nearest, Travel, way};
 
-/// Where a route ends, in how many seconds, and the speed of its robot.
+/// Where a route ends, and in how many seconds.
 #[derive(Clone, Copy)]
 pub(super) struct End {
     pub(super) place: Place,
     pub(super) free: f64,
-    pub(super) speed: f64,
 }
 
 /// A task for a route.
@@ -84,18 +84,23 @@ impl<'a> Candidates<'a> {
         self.prices[task].0 = f64::INFINITY;
     }
 
-    /// Returns the cheapest task that `suits` the robot and keeps its deadline behind this `end`.
+    /// Returns the cheapest task that `suits` the robot and keeps its deadline behind this `end` of its `schedule`.
     ///
     /// The map is asked only for tasks whose straight way is cheaper than the best task so far. O(tasks) at worst, and
     /// O(sqrt tasks) if they are spread evenly and only the way counts.
     pub(super) fn best<T: Travel + ?Sized>(
         &self,
         end: End,
+        schedule: &Schedule,
         suits: impl Fn(&Entry) -> bool,
         travel: &mut T,
     ) -> Option<Choice> {
         // If neither metres nor seconds have a price, the nearest task is still the best.
-        let metre = (self.backlog.objective.travel + self.second / end.speed).max(f64::EPSILON);
+        let (speed, travel_cost) = (
+            schedule.speed(),
+            self.backlog.objective.travel * schedule.slowness(),
+        );
+        let metre = (travel_cost + self.second / speed).max(f64::EPSILON);
         let (from, scale) = (point(end.place), end.place.point().map_or(0.0, |_| metre));
         let (mut best, mut choice) = ((f64::INFINITY, 0), None);
         for (along, to, task) in self.places.outwards(from.x()) {
@@ -111,6 +116,11 @@ impl<'a> Candidates<'a> {
                 continue;
             }
             let entry = self.entries[task];
+            let prices = entry.one.prices.as_ref();
+            let longer = schedule
+                .own_price(prices)
+                .map_or(0.0, |price| price.time().as_secs_f64());
+            let own = own + schedule.own_cost(prices) + (self.second + delay) * longer;
             // A map searches from one place to all others. There are fewer of the one kind than of the other.
             let has_more_tasks = self.entries.len() as f64 > self.backlog.robots;
             travel.prepare(if has_more_tasks { end.place } else { entry.first() });
@@ -118,13 +128,13 @@ impl<'a> Candidates<'a> {
                 continue;
             };
             let until = |time| self.backlog.seconds_until(time);
-            let arrives = end.free + metres / end.speed;
+            let arrives = end.free + metres / speed;
             let begins = entry
                 .one
                 .task
                 .release()
                 .map_or(arrives, |release| arrives.max(until(release)));
-            let is_late = |deadline| begins + entry.seconds > until(deadline);
+            let is_late = |deadline| begins + entry.seconds + longer > until(deadline);
             if (metre * metres + own, task) < best && !entry.one.task.deadline().is_some_and(is_late) {
                 best = (metre * metres + own, task);
                 let cost = (best.0 + (delay + self.backlog.objective.makespan) * begins).into();

@@ -3,12 +3,14 @@
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
+use ordered_float::OrderedFloat;
 use serde::{Deserialize, Serialize};
 
 use super::{KnownTask, Replanner, Replanning};
 use crate::ids::{RobotId, TaskId};
 use crate::objective::Objective;
 use crate::place::Place;
+use crate::pricing::OwnPrices;
 use crate::robot::Robot;
 use crate::schedule::Start;
 use crate::sorted::{SortedMap, SortedSet};
@@ -45,6 +47,9 @@ pub(crate) struct RobotInPlan {
     /// because the coordinator checks each route of a scheduler again.
     #[serde(skip)]
     pub(crate) docks: Vec<Place>,
+    /// The slowness that the robot states, if any. Its speed includes that. A request has it beside the snapshot.
+    #[serde(skip)]
+    pub(crate) slowness: Option<OrderedFloat<f64>>,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
@@ -54,8 +59,11 @@ pub(crate) struct TaskInPlan {
     /// Whether the task belongs to a team that has not begun.
     pub(crate) bound: bool,
     pub(crate) holder: Option<RobotId>,
-    /// The robots that failed at the task.
+    /// The robots that failed at the task, or decline it.
     pub(crate) barred: SortedSet<RobotId>,
+    /// A request has them beside the snapshot.
+    #[serde(skip)]
+    pub(crate) prices: Option<OwnPrices>,
 }
 
 /// The cost of the metres and seconds that are lost when a task changes robots. Each second delays a few other tasks too.
@@ -82,6 +90,8 @@ impl Snapshot {
                 plan.set_room(id, one.room);
                 if let Some(seat) = plan.seat(id) {
                     seat.schedule.set_docks(&one.docks);
+                    seat.schedule
+                        .set_slowness(one.slowness.map_or(1.0, |factor| factor.0));
                 }
             }
         }
@@ -115,6 +125,7 @@ impl Replanner {
             // A coordinator plans a task only after its predecessors are done.
             known.after.clear();
             (known.settled, known.barred) = (one.holder.is_some(), one.barred.clone());
+            known.job.prices.clone_from(&one.prices);
         }
         true
     }
@@ -149,6 +160,7 @@ impl Replanner {
             bound: known.bound,
             holder: holders.get(&known.task.id()).copied(),
             barred: known.barred.clone(),
+            prices: known.job.prices.clone(),
         };
         (snapshot.tasks, snapshot.routes) = (self.tasks.values().map(in_plan).collect(), self.routes());
         for one in &mut snapshot.robots {

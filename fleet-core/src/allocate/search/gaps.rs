@@ -1,7 +1,7 @@
 //! What one more stop, or a pickup and its delivery, costs in each gap of a route.
 
 use super::model::{Flat, Model, NONE, begin};
-use super::route::{Route, Spot, TOLERANCE, View, leaving, pause, waiting};
+use super::route::{Route, Spot, TOLERANCE, View, assigning, pause, waiting};
 use super::ways::Row;
 use crate::load::Load;
 
@@ -168,7 +168,7 @@ impl Route {
             return false; // wherever it is put
         }
         let pace = 1.0 / spec.speed;
-        let mut fixed = guest.work + leaving(model, robot, guest.stop);
+        let mut fixed = guest.work + assigning(model, robot, guest.stop);
         if self.stops.is_empty() {
             fixed += spec.fixed;
         }
@@ -275,7 +275,7 @@ impl Route {
         let pace = 1.0 / spec.speed;
         let across = p.from.way(model.stops[d.stop as usize].at);
         let (metre, n) = (model.rates[robot].metre, self.stops.len());
-        let mut fixed = p.work + d.work + leaving(model, robot, d.stop);
+        let mut fixed = p.work + d.work + assigning(model, robot, d.stop);
         if n == 0 {
             fixed += spec.fixed;
         }

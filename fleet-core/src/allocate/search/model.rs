@@ -80,6 +80,8 @@ pub struct Model {
     /// By pace, then by stop.
     pub(super) service: Vec<f64>,
     pub(super) tasks: Vec<Terms>,
+    /// What a task costs beside its ways and times: by pace, then by task. Empty if nothing.
+    pub(super) own_costs: Vec<f64>,
     /// Whether time costs anything.
     pub(super) timed: bool,
     /// Whether there is more aboard at some time than is loaded in all.
@@ -138,6 +140,7 @@ impl Model {
             able_words: 0,
             service: Vec::new(),
             tasks: Vec::new(),
+            own_costs: Vec::new(),
             timed: weights.makespan > 0.0,
             mixed: false,
             draws: false,
@@ -174,6 +177,11 @@ impl Model {
     /// Makes each robot keep the charge for this many metres after its route, by the place where that ends.
     pub(crate) fn with_ways_back(self, ways_back: Vec<Arc<[f64]>>) -> Self {
         Model { ways_back, ..self }
+    }
+
+    /// Adds a cost for each pace, and within that for each task. None may be negative.
+    pub(crate) fn with_own_costs(self, own_costs: Vec<f64>) -> Self {
+        Model { own_costs, ..self }
     }
 
     fn compute_kinds(&mut self, tasks: &[Task]) {
@@ -288,14 +296,16 @@ impl Model {
         word >> (robot % 64) & 1 == 1
     }
 
-    /// What it costs that this robot does the task, and not the one that has it.
+    /// What it costs that this robot does the task: its own cost, and that of taking the task from the robot that has it.
     #[inline]
-    pub(super) fn leaving(&self, robot: usize, task: u32) -> f64 {
+    pub(super) fn assigning(&self, robot: usize, task: u32) -> f64 {
         let terms = &self.tasks[task as usize];
-        if terms.home == NONE || terms.home == robot as u32 {
-            return 0.0;
+        let stays = terms.home == NONE || terms.home == robot as u32;
+        let moving = if stays { 0.0 } else { terms.leave };
+        if self.own_costs.is_empty() {
+            return moving;
         }
-        terms.leave
+        moving + self.own_costs[self.robots[robot].pace * self.tasks.len() + task as usize]
     }
 
     #[inline]

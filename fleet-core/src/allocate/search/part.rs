@@ -47,6 +47,7 @@ impl Model {
             chargers: Vec::new(),
             // Only the search of a fleet's schedules has them, and it cuts no parts.
             ways_back: Vec::new(),
+            own_costs: Vec::new(),
             rates: robots.iter().map(|robot| self.rates[*robot as usize]).collect(),
             kind: kinds.iter().map(kind).collect(),
             kinds: robots.len(),

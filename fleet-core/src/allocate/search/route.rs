@@ -124,7 +124,7 @@ impl Route {
             self.metres += leg + stop.metres;
             self.timed += model.weights.work * service;
             self.total = self.total + stop.load;
-            self.timed += leaving(model, robot, *number);
+            self.timed += assigning(model, robot, *number);
             if model.timed {
                 self.timed += waiting(model, *number, free);
             }
@@ -213,7 +213,7 @@ impl Route {
         self.metres += metres;
         self.finish += delay;
         self.total = self.total + stop.load;
-        self.timed += model.weights.work * service + leaving(model, robot, number);
+        self.timed += model.weights.work * service + assigning(model, robot, number);
         self.cost = self.price(model, robot);
     }
 
@@ -398,12 +398,12 @@ pub(super) fn waiting(model: &Model, stop: u32, end: f64) -> f64 {
     terms.waiting * (end - terms.since) + terms.lateness * (end - terms.due).max(0.0)
 }
 
-/// What it costs that this robot has this stop, and not another one that has it: for the last one of a task.
+/// What it costs that this robot has this stop, and no other robot: for the last one of a task.
 #[inline]
-pub(super) fn leaving(model: &Model, robot: usize, stop: u32) -> f64 {
+pub(super) fn assigning(model: &Model, robot: usize, stop: u32) -> f64 {
     let task = model.stops[stop as usize].task;
     if model.tasks[task as usize].second == stop || model.tasks[task as usize].second == NONE {
-        model.leaving(robot, task)
+        model.assigning(robot, task)
     } else {
         0.0
     }

@@ -25,6 +25,7 @@ impl<B: Body> Executor<B> {
             } => self.start(now, task, *epoch, *stops_done as usize),
             Event::Stop { task, why } if self.task() == Some(*task) => self.leave_task(now, why.clone()),
             Event::Charge { at } => self.take_up(now, Goal::Charger(*at)),
+            Event::LeaveCharger if matches!(self.goal, Goal::Charger(_)) => self.head_for(Goal::Idle),
             Event::Retreat { at } => self.head_for(Goal::Refuge(*at)),
             Event::Halted
             | Event::Resource {

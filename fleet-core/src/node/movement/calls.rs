@@ -212,7 +212,7 @@ impl Node {
     /// A drive without traffic control has `taken` this long. The robot learns from it what stops and turns cost.
     pub(crate) fn note_drive(&mut self, [from, to]: [Place; 2], taken: Duration, travel: &mut dyn Travel) {
         let Some(robot) = &self.robot else { return };
-        let free = travel::way(travel, from, to).map(|metres| metres / robot.speed());
+        let free = travel::way(travel, from, to).map(|metres| metres / robot.speed() * robot.slowness());
         if let Some(Ok(free)) = free.filter(|free| *free > 0.0).map(Duration::try_from_secs_f64) {
             self.extensions.movement.pace.note(taken, free);
         }

@@ -19,7 +19,7 @@ use super::Parts;
 use crate::context::Context;
 use crate::ids::{NodeId, RobotId};
 use crate::ledger::Entry;
-use crate::resource::{Guide, Message, Presence, PresenceMessage, Queue, Record};
+use crate::resource::{Guide, Message, Presence, PresenceMessage, Queue, Record, Resource, Usage};
 use crate::sorted::SortedSet;
 use crate::time::Time;
 use reporter::Reporter;
@@ -80,6 +80,15 @@ impl Resources {
     /// What this witness knows of the resources that `robot` stands in.
     pub(super) fn presence(&self, robot: RobotId) -> Option<&Presence> {
         self.witness.occupants.presence(robot.node())
+    }
+
+    pub(super) fn usage<'a>(
+        &self,
+        resource: &'a Resource,
+        now: Time,
+        config: &crate::config::Config,
+    ) -> Usage<'a> {
+        self.witness.usage(resource, now, config)
     }
 
     pub(super) const fn queue(&self) -> &Queue {

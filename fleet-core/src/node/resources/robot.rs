@@ -179,6 +179,8 @@ impl Resources {
             claim.and_then(Claim::turn),
             charger.map(|charger| charger.stops[0]),
         );
+        // A robot can give way and come to need the charger within one step.
+        self.sent_to_charger &= !robot.take_call_off();
         let was_sent = core::mem::replace(
             &mut self.sent_to_charger,
             robot.needs_charger() && charger.is_some(),
@@ -188,7 +190,7 @@ impl Resources {
             (true, Some(charger)) if !was_sent => cx.out.event(Event::Charge { at: charger.stops[0] }),
             (true, None) if claim.is_none() && cx.now.time >= self.next_charger => {
                 if let Some(chargers) = robot.chargers_to_ask_for(cx) {
-                    let priority = robot.charging_priority(cx.config);
+                    let priority = robot.charger_priority(cx.config);
                     self.requests
                         .ask(Purpose::Charging, Need::Any(chargers), priority, robot.boot(), cx);
                 } else if robot.needs_charger() {

@@ -163,8 +163,8 @@ impl Bidder {
         work.drop_task(award.lot.task.id(), StopReason::Revoked, cx);
         self.learn(from, award.lot, work, cx);
         work.replan(cx);
-        let offered = self.lots.get(&number).ok_or(Decline::Unreachable)?;
-        let quote = price::of_task(&offered.task, offered.job.as_ref(), work, service, cx)?;
+        let offered = self.lots.get_mut(&number).ok_or(Decline::Unreachable)?;
+        let quote = offered.quote(work, service, cx)?;
         let most = award
             .limit
             .map(|limit| offered.most(limit, work.plan().schedule(), cx));
@@ -220,7 +220,7 @@ impl Bidder {
             let Some(offered) = self.lots.get_mut(&(to, *number)) else {
                 continue;
             };
-            let answer = match price::of_task(&offered.task, offered.job.as_ref(), work, service, cx) {
+            let answer = match offered.quote(work, service, cx) {
                 Ok(own) => Answer::Bid(offered.bid(own, outlook.as_ref(), work, cx)),
                 Err(reason) => Answer::Decline(reason),
             };
@@ -272,6 +272,18 @@ impl Bidder {
 }
 
 impl Offered {
+    /// What the lot costs beside the tasks that the robot has, with its own price as of now.
+    fn quote(&mut self, work: &Work, service: &Service, cx: &mut Context<'_>) -> Result<Quote, Decline> {
+        if let Some(job) = &mut self.job {
+            price::add_own(job, &self.task, work, cx);
+        }
+        match price::of_task(&self.task, self.job.as_ref(), work, service, cx) {
+            // A coordinator of an earlier build would drop the frame.
+            Err(Decline::Own(_)) => Err(Decline::TooCostly),
+            quote => quote,
+        }
+    }
+
     /// The bid for a lot that costs `own` beside what the robot has: what the lot costs beside all that the robot is to
     /// have by this `outlook`.
     fn bid(&mut self, own: Quote, outlook: Option<&Schedule>, work: &Work, cx: &mut Context<'_>) -> Bid {

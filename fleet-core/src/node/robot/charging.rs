@@ -24,6 +24,8 @@ use crate::time::Time;
 const LAPSE: u32 = 3;
 /// A robot that charges for a task takes this share of a battery more, for the time until it has the task.
 const MARGIN: f64 = 0.02;
+/// A charge that adds less than this is not worth the way, unless a task needs it.
+pub(super) const WORTHWHILE: f64 = 0.1;
 /// The pause after a failed charge. It doubles this often with further failures.
 const FIRST_PAUSE: Duration = Duration::from_secs(2);
 const DOUBLINGS: u32 = 6;
@@ -42,6 +44,12 @@ pub(super) struct Charging {
     is_shared: bool,
     /// Whether people have sent the robot to charge. It takes no task until it has charged.
     is_ordered: bool,
+    /// Since when the robot goes for a charge that it can do without. It does not queue for that.
+    optional_since: Option<Time>,
+    /// Whether it has called the body off its charger, and has not sent it to one since.
+    is_called_off: bool,
+    /// Whether the robot has left its charger for a critical task. It takes no other task until it has charged.
+    is_broken_off: bool,
     /// The charge that the robot takes now, or as soon as it is idle: it lacked the charge for a task, or had to leave its
     /// charger.
     want: Option<Want>,
@@ -59,6 +67,19 @@ pub(super) struct Charging {
     /// Since when the robot waits for floor on its way to a charger.
     waits_since: Option<Time>,
     prospects: Prospects,
+}
+
+/// Whether a charge from this `level` is worth the way, if no task needs it.
+pub(in crate::node) fn is_worthwhile(level: f64, config: &Config) -> bool {
+    level + WORTHWHILE < config.charge_to.0
+}
+
+/// Which tasks a robot takes, as far as its charging goes.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Takes {
+    All,
+    Critical,
+    Nothing,
 }
 
 /// A charge. The default is one to `charge_to` at any charger.
@@ -113,8 +134,72 @@ impl Charging {
         self.is_on
     }
 
-    pub(super) const fn is_ordered(&self) -> bool {
-        self.is_ordered
+    /// Whether the robot charges only because it is idle and a charger is free. It takes all tasks then.
+    pub(super) const fn is_top_up(&self) -> bool {
+        self.is_on && self.optional_since.is_some() && !self.is_broken_off
+    }
+
+    pub(super) fn takes(&self, robot: &Robot) -> Takes {
+        match self.is_on && !self.is_top_up() {
+            _ if self.is_ordered => Takes::Nothing,
+            // A robot that waits for a charger, or is on its way, has no charge to spare.
+            true if self.may_leave(robot).is_none() => Takes::Nothing,
+            false if !self.is_broken_off => Takes::All,
+            _ => Takes::Critical,
+        }
+    }
+
+    /// The charger at which the robot takes a charge that it needs, if it may leave that for a critical task.
+    pub(super) fn may_leave(&self, robot: &Robot) -> Option<Place> {
+        let may = self.is_on && !self.is_top_up() && !self.comes_first();
+        self.charger().filter(|at| may && robot.pose().place.is_at(*at))
+    }
+
+    /// The robot leaves its charger for a critical task, and comes back afterwards.
+    pub(super) const fn break_off(&mut self) {
+        (self.is_broken_off, self.is_on) = (true, false);
+    }
+
+    /// The leader has a free charger for the robot, which is idle. Returns whether the robot goes.
+    pub(super) fn begin_top_up(&mut self, robot: &Robot, cx: &mut Context<'_>) -> bool {
+        let is_due = self.is_on || self.is_broken_off || self.want.is_some();
+        let is_free = !is_due && cx.now.time >= self.paused_until;
+        let is_worthwhile = robot
+            .battery()
+            .is_some_and(|battery| is_worthwhile(battery.level(), cx.config));
+        let is_sound = |choice: &Choice| {
+            choice.name.is_some()
+                && !self.failed.contains(&choice.place)
+                && !self.cut_off.contains(choice.place)
+        };
+        let goes = is_free && is_worthwhile && self.choices(robot, cx).iter().any(is_sound);
+        if goes {
+            (self.is_on, self.is_shared, self.optional_since) = (true, true, Some(cx.now.time));
+        }
+        goes
+    }
+
+    /// Ends an optional charge that gets no charger, and makes it a usual one if the robot has come to need it.
+    pub(super) fn review_optional(&mut self, level: f64, for_update: bool, cx: &Context<'_>) {
+        let Some(since) = self.optional_since.filter(|_| self.is_on) else {
+            return;
+        };
+        let waits = self.is_shared && self.prospects.held.is_none();
+        if level < cx.config.charge_below.0 || self.is_ordered || for_update {
+            (self.optional_since, self.want) = (None, Some(Want::default()));
+            self.is_request_stale |= waits;
+        } else if waits && cx.now.time.since(since) > cx.config.lease.length() {
+            (self.is_on, self.is_broken_off, self.want) = (false, false, None);
+        }
+    }
+
+    /// The body is told to leave its charger.
+    pub(super) const fn call_off(&mut self) {
+        (self.is_on, self.is_called_off) = (false, true);
+    }
+
+    pub(super) const fn take_call_off(&mut self) -> bool {
+        core::mem::replace(&mut self.is_called_off, false)
     }
 
     /// Whether the robot has failed at a charger, and still wants the charge.
@@ -199,7 +284,10 @@ impl Charging {
             return false;
         };
         let (level, target) = (battery.level(), self.target(cx.config));
-        if !(level < cx.config.charge_below.0 || for_update || self.is_ordered || self.want.is_some()) {
+        let is_needed =
+            level < cx.config.charge_below.0 || for_update || self.is_ordered || self.want.is_some();
+        self.is_broken_off &= is_worthwhile(level, cx.config);
+        if !(is_needed || self.is_broken_off) {
             return false;
         }
         let choices = self.choices(robot, cx);
@@ -210,7 +298,7 @@ impl Charging {
             battery.level_after(battery.energy(metres, metres / robot.speed())) < target
         };
         let Some(nearest) = choices.first().filter(gains) else {
-            (self.want, self.is_ordered) = (None, false);
+            (self.want, self.is_ordered, self.is_broken_off) = (None, false, false);
             return false;
         };
         self.is_shared = choices.iter().any(|choice| choice.name.is_some());
@@ -219,7 +307,7 @@ impl Charging {
             cx.out.event(Event::Charge { at: nearest.place });
         }
         self.want.get_or_insert_default();
-        self.is_on = true;
+        (self.is_on, self.optional_since) = (true, (!is_needed).then_some(cx.now.time));
         true
     }
 
@@ -232,6 +320,7 @@ impl Charging {
     /// The robot has the charge that it needs.
     pub(super) fn end(&mut self) {
         (self.is_on, self.is_ordered, self.want, self.failures) = (false, false, None, 0);
+        self.is_broken_off = false;
         self.failed.clear();
     }
 
@@ -247,7 +336,7 @@ impl Charging {
             // When all have failed, they take turns again. An order must not keep the robot from work for ever.
             if charger.is_some_and(|charger| self.failed.contains(&charger)) {
                 self.failed.clear();
-                self.is_ordered = false;
+                (self.is_ordered, self.is_broken_off) = (false, false);
             }
             self.failed.extend(charger);
             self.paused_until = now + FIRST_PAUSE * (1 << self.failures);

@@ -3,6 +3,7 @@
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
+use super::charging::Takes;
 use super::service::Service;
 use super::tasks::Held;
 use super::work::Work;
@@ -75,7 +76,14 @@ impl Robot for Chooser<'_> {
         let is_able = self.work.robot().lacks(task.needs()).is_none()
             && !task.lacks_actions()
             && !self.service.restriction().forbids(task.needs(), false);
-        is_able && !done && !self.work.tasks().has_fellow_of(task)
+        is_able
+            && !done
+            && !self.work.tasks().has_fellow_of(task)
+            && price::may_break_off_for(task, self.work)
+    }
+
+    fn takes_only_critical(&self) -> bool {
+        self.work.charging().takes(self.work.robot()) == Takes::Critical
     }
 
     fn restriction(&self) -> &Restriction {
@@ -83,7 +91,13 @@ impl Robot for Chooser<'_> {
     }
 
     fn is_barred_from(&self, task: &Task, cx: &mut Context<'_>) -> bool {
-        self.work.commitments().forbid(task) || price::is_barred(task, self.work, cx)
+        let declines = self.work.pricer().price(task).refusal().is_some();
+        declines || self.work.commitments().forbid(task) || price::is_barred(task, self.work, cx)
+    }
+
+    fn adds_to(&self, task: &Task) -> bool {
+        let pricer = self.work.pricer();
+        pricer.slowness() > 1.0 || !pricer.price(task).is_nothing()
     }
 
     fn briefing(&self) -> &Briefing {
@@ -94,13 +108,17 @@ impl Robot for Chooser<'_> {
         self.work.new_key()
     }
 
+    fn job(&self, key: u32, task: &Task, standing: &Standing, cx: &mut Context<'_>) -> Option<Job> {
+        price::job_of(key, task, standing, self.work, cx)
+    }
+
     fn claim(&mut self, task: Arc<Task>, standing: Standing, epoch: Epoch, cx: &mut Context<'_>) -> bool {
         let work = &mut *self.work;
         if work.fences().bars(task.id(), epoch) {
             return false;
         }
         work.drop_task(task.id(), StopReason::Revoked, cx);
-        let job = Job::new(work.new_key(), &task, &standing, cx.travel);
+        let job = price::job_of(work.new_key(), &task, &standing, work, cx);
         work.replan(cx);
         let quote = price::of_task(&task, job.as_ref(), work, self.service, cx);
         let (Ok(quote), Some(job)) = (quote, job) else {

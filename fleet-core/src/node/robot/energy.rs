@@ -1,22 +1,22 @@
 //! When a robot must charge although its battery is not low: for a task, or because waiting has used up what it planned with.
 
-use super::charging::Want;
+use super::charging::{WORTHWHILE, Want};
 use super::service::Service;
 use super::work::Work;
 use crate::context::Context;
 use crate::message::{Activity, Forfeit};
-use crate::schedule::{Job, Reach, Trip};
+use crate::schedule::{Job, Reach};
 use crate::time::UtcTime;
 
 /// The share of its reserve that a robot may plan to use once it drives. Readings and ways are never exact, and a robot
 /// must not turn back for that.
 const TOLERATED: f64 = 0.25;
-/// A charge that adds less than this is not worth the way, unless a task needs it.
-const WORTHWHILE: f64 = 0.1;
 
-/// Whether the robot has a battery, and no task that may begin now.
+/// Whether the robot has a battery that it does not charge, and no task that may begin now.
 pub(super) fn has_time_to_charge(work: &Work, now: UtcTime) -> bool {
-    work.robot().battery().is_some() && work.tasks().iter().all(|held| held.is_for_later(now))
+    work.robot().battery().is_some()
+        && !work.charging().is_on()
+        && work.tasks().iter().all(|held| held.is_for_later(now))
 }
 
 /// The robot has declined `job` for lack of charge. Returns whether a charge helps: then the robot goes to charge.
@@ -24,7 +24,7 @@ pub(super) fn charge_for(job: &Job, work: &mut Work, cx: &mut Context<'_>) -> bo
     let Some(reach) = work.plan().schedule().reach() else {
         return false;
     };
-    let (here, mut trip) = (work.robot().pose().place, Trip::of(job, reach.speed));
+    let (here, mut trip) = (work.robot().pose().place, work.plan().schedule().trip_for(job));
     trip.wait = UtcTime::from_micros(job.release).since(cx.now.utc).as_secs_f64();
     let want = match reach.lasts(here, &trip, cx.travel) {
         // Its tasks for later have the charge.
@@ -37,7 +37,7 @@ pub(super) fn charge_for(job: &Job, work: &mut Work, cx: &mut Context<'_>) -> bo
 /// Sees that the battery still lasts for the plan and the way to a charger, whatever the robot has waited for. If not, the
 /// robot gives back tasks that it has not begun. With a begun task, or with none, it charges at once.
 pub(super) fn watch(work: &mut Work, service: &Service, cx: &mut Context<'_>) {
-    let may_leave = matches!(work.activity(), Activity::Idle | Activity::Travelling);
+    let may_leave = work.activity() != Activity::Working && !work.charging().is_on();
     if work.robot().battery().is_none() || !may_leave || !service.may_set_out() {
         return;
     }

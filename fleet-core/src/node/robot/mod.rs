@@ -14,6 +14,7 @@
 //! | `motion`, `news` | what the body was told to do; what the witnesses were told of tasks |
 //! | `tasks` | the tasks that the robot claims or owns, with their leases |
 //! | `plan`, `charging`, `service` | the schedule; the battery; whether the robot may work |
+//! | `own_price` | what the application adds to bids |
 //! | `briefed` | what the leader last said of the floor and of inherited urgency |
 //! | `team`, `fences`, `report` | waiting for a team; epochs that are over; the reports of the robot's program |
 
@@ -27,6 +28,7 @@ mod fences;
 mod heartbeat;
 mod motion;
 mod news;
+mod own_price;
 mod plan;
 mod price;
 mod recall;
@@ -37,6 +39,7 @@ mod tasks;
 mod team;
 mod work;
 
+pub(super) use charging::is_worthwhile;
 pub(super) use heartbeat::Leader;
 pub use report::{Report, ReportError};
 pub(super) use role::RobotRole;

@@ -157,6 +157,10 @@ impl Plan {
         self.schedule.set_holdups(holdups);
     }
 
+    pub(super) fn set_slowness(&mut self, factor: f64) {
+        self.schedule.set_slowness(factor);
+    }
+
     pub(super) fn set_speed(&mut self, speed: f64) {
         self.schedule.set_speed(speed);
     }

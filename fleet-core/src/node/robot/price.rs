@@ -1,5 +1,8 @@
 //! What one more task costs the robot, or why the robot declines it.
 
+use alloc::sync::Arc;
+
+use super::charging::Takes;
 use super::service::Service;
 use super::work::Work;
 use crate::bid::Decline;
@@ -8,7 +11,37 @@ use crate::message::Activity;
 use crate::planted::{self, Bug};
 use crate::resource;
 use crate::schedule::{Job, Quote, Schedule};
-use crate::task::Task;
+use crate::standing::Standing;
+use crate::task::{Priority, Task};
+use crate::travel::way;
+
+/// Gives the `job` of `task` what the robot adds to it at present.
+///
+/// A robot that would leave its charger adds the way back, as if the task ended only there. So it gets the task only if it is
+/// much nearer than the robots that work.
+pub(super) fn add_own(job: &mut Job, task: &Task, work: &Work, cx: &mut Context<'_>) {
+    let (mut price, schedule) = (work.pricer().price(task), work.plan().schedule());
+    if let Some(charger) = work.charging().may_leave(work.robot()) {
+        let metre = schedule.objective().travel + job.price_of_delay(schedule.objective()) / schedule.speed();
+        let cost = price.cost() + metre * way(cx.travel, job.last(), charger).unwrap_or(0.0);
+        price = price.with_cost(cost);
+    }
+    let own = (!price.is_nothing()).then(|| [(work.robot().id(), price)]);
+    job.prices = own.map(|own| Arc::new(own.into_iter().collect()));
+}
+
+/// Prepares `task` for the robot's schedule, which will know it by `key`. `None` if there is no way between its stops.
+pub(super) fn job_of(
+    key: u32,
+    task: &Task,
+    standing: &Standing,
+    work: &Work,
+    cx: &mut Context<'_>,
+) -> Option<Job> {
+    let mut job = Job::new(key, task, standing, cx.travel)?;
+    add_own(&mut job, task, work, cx);
+    Some(job)
+}
 
 /// What `task` costs beside the tasks that the robot has. `job` is `None` if there is no way between its stops.
 pub(super) fn of_task(
@@ -29,6 +62,12 @@ pub(super) fn of_task(
     }
     if let Some(reason) = why_closed(work, service) {
         return Err(reason);
+    }
+    if !may_break_off_for(task, work) {
+        return Err(Decline::Charging);
+    }
+    if let Some(reason) = work.pricer().price(task).refusal() {
+        return Err(Decline::Own(reason.into()));
     }
     let tasks = work.tasks();
     if tasks.len() >= cx.config.limits.plan && tasks.gives_way_to(task, cx.now.utc).is_none() {
@@ -67,10 +106,15 @@ pub(super) fn in_schedule(
 /// Why the robot takes no task at all, if so.
 pub(super) fn why_closed(work: &Work, service: &Service) -> Option<Decline> {
     if service.takes_tasks() && !work.briefing().is_stuck {
-        (work.charging().is_on() || work.charging().is_ordered()).then_some(Decline::Charging)
+        (work.charging().takes(work.robot()) == Takes::Nothing).then_some(Decline::Charging)
     } else {
         Some(Decline::NotTaking)
     }
+}
+
+/// Whether `task` is urgent enough for a robot that has not finished a charge which it needs.
+pub(super) fn may_break_off_for(task: &Task, work: &Work) -> bool {
+    work.charging().takes(work.robot()) != Takes::Critical || work.priority_of(task) == Priority::Critical
 }
 
 /// Whether the ways of `task` lead through a resource that the robot may not use, or over floor that it will not get.

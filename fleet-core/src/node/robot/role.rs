@@ -1,6 +1,7 @@
 //! The calls that a node makes to its robot, and the order in which the robot's parts answer them.
 
 use alloc::string::String;
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use ordered_float::OrderedFloat;
@@ -12,7 +13,8 @@ use super::report::{Report, ReportError};
 use super::service::{HaltChange, Service};
 use super::tasks::Held;
 use super::work::{Reported, Work};
-use super::{charging, energy, recall};
+use super::{charging, energy, price, recall};
+use crate::bid::Decline;
 use crate::config::Config;
 use crate::context::Context;
 use crate::epoch::Epoch;
@@ -26,12 +28,14 @@ use crate::message::{Forfeit, Halt, Heard, Message};
 use crate::orders::ChargeError;
 use crate::output::{Event, StopReason};
 use crate::place::{Place, Pose};
+use crate::pricing::{OwnPrice, Pricing};
 use crate::quorum::Quorum;
 use crate::record::TaskRecord;
 use crate::resource::Bookings;
 use crate::robot::Robot;
 use crate::rollout::Condition;
-use crate::schedule::{Planned, Schedule};
+use crate::schedule::{Planned, Quote, Schedule};
+use crate::standing::Standing;
 use crate::strategy;
 use crate::task::{Priority, Task};
 use crate::time::Time;
@@ -247,6 +251,18 @@ impl RobotRole {
         self.work.order_charge(cx)?;
         self.work.steer(&self.service, cx);
         Ok(())
+    }
+
+    /// The leader has a free charger for the robot.
+    pub(crate) fn top_up(&mut self, cx: &mut Context<'_>) {
+        self.work.top_up(&self.service, cx);
+    }
+
+    /// Another robot needs the charger that this one holds.
+    pub(crate) fn give_way(&mut self, cx: &mut Context<'_>) {
+        if self.service.may_set_out() {
+            self.work.give_way(cx);
+        }
     }
 
     /// The coordinator's plan gives these tasks to this robot, in this order.
@@ -524,7 +540,7 @@ impl RobotRole {
     /// From now on the robot expects trips to take this many `percent` of their time on an empty floor.
     pub(crate) fn set_pace(&mut self, percent: u16, cx: &mut Context<'_>) {
         self.pace = percent.max(100);
-        let speed = self.speed.0 / (f64::from(self.pace) / 100.0);
+        let speed = self.speed.0 / (f64::from(self.pace) / 100.0) / self.slowness();
         if speed != self.state().speed() {
             self.work.set_speed(speed, cx);
             self.heartbeats.repeat_introduction(cx.now.time);
@@ -543,6 +559,47 @@ impl RobotRole {
     }
 }
 
+/// Own prices, and estimates.
+impl RobotRole {
+    pub(crate) fn set_pricing(&mut self, pricing: Option<Arc<dyn Pricing>>) {
+        self.work.pricer_mut().set(pricing);
+    }
+
+    pub(crate) const fn has_pricing(&self) -> bool {
+        self.work.pricer().is_set()
+    }
+
+    pub(crate) fn own_price(&self, task: &Task) -> OwnPrice {
+        self.work.pricer().price(task)
+    }
+
+    pub(crate) fn slowness(&self) -> f64 {
+        self.work.pricer().slowness()
+    }
+
+    /// Plans with the slowness that the application states now.
+    pub(crate) fn follow_slowness(&mut self, cx: &mut Context<'_>) {
+        if self.work.pricer_mut().read_slowness() {
+            self.set_pace(self.pace, cx);
+        }
+    }
+
+    /// What the robot would answer if `task` were for sale. It takes nothing.
+    pub(crate) fn quote(
+        &mut self,
+        task: &Task,
+        standing: &Standing,
+        cx: &mut Context<'_>,
+    ) -> Result<Quote, Decline> {
+        if let Some(need) = self.state().lacks(task.needs()) {
+            return Err(Decline::Needs(need.clone()));
+        }
+        self.work.replan(cx);
+        let job = price::job_of(self.work.new_key(), task, standing, &self.work, cx);
+        price::of_task(task, job.as_ref(), &self.work, &self.service, cx)
+    }
+}
+
 /// Resources.
 impl RobotRole {
     pub(crate) fn task_in_hand(&self) -> Option<&Task> {
@@ -551,10 +608,7 @@ impl RobotRole {
 
     /// The priority of a task, or the one that it has inherited.
     pub(crate) fn priority_of(&self, task: &Task) -> Priority {
-        let inherited = self.work.briefing().inherited.get(&task.id());
-        inherited.map_or(task.priority(), |inherited| {
-            inherited.priority.max(task.priority())
-        })
+        self.work.priority_of(task)
     }
 
     /// The stop that the robot drives to or works at, if `task` is the task in hand.
@@ -599,6 +653,11 @@ impl RobotRole {
         self.work.take_stale_charger_request()
     }
 
+    /// Whether the body was called off its charger since the last call.
+    pub(crate) const fn take_call_off(&mut self) -> bool {
+        self.work.take_call_off()
+    }
+
     /// Under traffic control: whether the robot stands at the end of its floor, short of any goal.
     pub(crate) fn note_lack_of_floor(&mut self, lacks_floor: bool, cx: &mut Context<'_>) {
         self.work.limit_wait_for_charger(lacks_floor, cx);
@@ -606,6 +665,14 @@ impl RobotRole {
 
     pub(crate) fn charging_priority(&self, config: &Config) -> Priority {
         charging::priority_at(self.work.charge(), config)
+    }
+
+    /// That of the request for the charger itself. A top-up comes after all others, and witnesses know it by that.
+    pub(crate) fn charger_priority(&self, config: &Config) -> Priority {
+        match self.work.charging().is_top_up() {
+            true => Priority::Low,
+            false => self.charging_priority(config),
+        }
     }
 
     /// The robot waits for a charger until about `turn`, or has `held` one.

@@ -4,6 +4,7 @@
 //! parts can read all of this, but change it only through the methods here.
 
 mod briefing;
+mod charge;
 mod reports;
 mod resume;
 
@@ -17,6 +18,7 @@ use super::commitments::Commitments;
 use super::fences::Fences;
 use super::motion::Motion;
 use super::news::FinalNews;
+use super::own_price::Pricer;
 use super::plan::Plan;
 use super::service::Service;
 use super::tasks::{Held, Tasks};
@@ -28,7 +30,6 @@ use crate::ids::{NodeId, TaskId};
 use crate::invalid::Invalid;
 use crate::ledger::{Claimant, Entry};
 use crate::message::{Activity, Forfeit, Heard, Message, News, Refusal};
-use crate::orders::ChargeError;
 use crate::output::StopReason;
 use crate::place::{Place, Pose};
 use crate::quorum::Quorum;
@@ -37,7 +38,7 @@ use crate::resource::Bookings;
 use crate::robot::Robot;
 use crate::schedule::{Job, Quote};
 use crate::sorted::SortedMap;
-use crate::task::Alone;
+use crate::task::{Alone, Priority, Task};
 use crate::time::Time;
 use crate::transport::Class;
 
@@ -52,6 +53,7 @@ pub(super) struct Work {
     charging: Charging,
     commitments: Commitments,
     briefed: Briefed,
+    pricer: Pricer,
 }
 
 /// What has come of a report that fits the task in hand.
@@ -74,6 +76,7 @@ impl Work {
             motion: Motion::default(),
             charging: Charging::default(),
             briefed: Briefed::default(),
+            pricer: Pricer::default(),
             robot,
         }
     }
@@ -84,6 +87,7 @@ impl Work {
             tasks: Tasks::new(Claimant::new(config.quorum(), config.lease).asking_after(last_ask)),
             news: self.news.anew(),
             commitments: self.commitments.anew(boot),
+            pricer: self.pricer.clone(),
             ..Work::new(self.robot.clone(), boot, config)
         }
     }
@@ -120,6 +124,22 @@ impl Work {
         &self.charging
     }
 
+    pub(super) const fn pricer(&self) -> &Pricer {
+        &self.pricer
+    }
+
+    pub(super) const fn pricer_mut(&mut self) -> &mut Pricer {
+        &mut self.pricer
+    }
+
+    /// The priority of a task, or the one that it has inherited.
+    pub(super) fn priority_of(&self, task: &Task) -> Priority {
+        let inherited = self.briefed.get().inherited.get(&task.id());
+        inherited.map_or(task.priority(), |inherited| {
+            inherited.priority.max(task.priority())
+        })
+    }
+
     pub(super) const fn motion(&self) -> &Motion {
         &self.motion
     }
@@ -142,7 +162,8 @@ impl Work {
         match self.motion.task() {
             Some(_) if self.motion.at_work().is_some() => Activity::Working,
             Some(_) => Activity::Travelling,
-            None if self.charging.is_on() => Activity::Charging,
+            // A robot that tops up takes tasks, and leaders plan with no robot that says that it charges.
+            None if self.charging.is_on() && !self.charging.is_top_up() => Activity::Charging,
             None => Activity::Idle,
         }
     }
@@ -172,7 +193,7 @@ impl Work {
     /// `None` unless the robot charges at a resource now, or must do so after its tasks.
     fn free_after_charging(&mut self, cx: &mut Context<'_>) -> Option<(Pose, Duration)> {
         let (chargers, now) = (self.charging.expected(&self.robot, cx)?, cx.now.utc);
-        if self.charging.needs_resource() {
+        if self.charging.needs_resource() && !self.charging.is_top_up() {
             let start = (self.robot.pose().place, now);
             let visit = chargers.visit(start, self.charge(), self.robot.speed(), cx.travel)?;
             return Some((visit.place.into(), visit.span));
@@ -203,6 +224,7 @@ impl Work {
             .and_then(|(task, begun)| self.plan.start_of_work(task, begun, cx.now.utc))
             .unwrap_or_else(|| self.motion.departure(&self.robot, cx.now));
         self.plan.restart(place, at, self.commitments.aboard(), cx);
+        self.plan.set_slowness(self.pricer.slowness());
         self.plan.set_holdups(&self.briefed.get().holdups);
         let docks = self
             .briefed
@@ -588,65 +610,6 @@ impl Work {
         {
             self.want_charge(Want::default());
             self.forfeit(task, Forfeit::Battery, cx);
-        }
-    }
-
-    fn charge_if_low(&mut self, service: &Service, cx: &mut Context<'_>) {
-        let for_update = service.is_too_low_for_update(self.charge());
-        if self.charging.begin_if_low(&self.robot, for_update, cx) {
-            self.motion.forget_refuge();
-        }
-    }
-
-    /// The robot lacks the charge for a task. It charges as soon as it is idle.
-    pub(super) fn want_charge(&mut self, want: Want) {
-        self.charging.set_wanted(Some(want));
-    }
-
-    /// People send the robot to charge. It gives back the tasks that it has not begun.
-    pub(super) fn order_charge(&mut self, cx: &mut Context<'_>) -> Result<(), ChargeError> {
-        self.charging.order(&self.robot, cx)?;
-        self.forfeit_all(self.tasks.select(|held| !held.has_begun()), &Forfeit::Battery, cx);
-        Ok(())
-    }
-
-    /// The robot charges before it does anything else. It keeps its tasks.
-    pub(super) fn leave_to_charge(&mut self, want: Want, cx: &mut Context<'_>) {
-        self.turn_away(StopReason::Later, cx);
-        self.want_charge(want.first());
-    }
-
-    /// Whether charging keeps the robot from its tasks. A robot that charges until a release stops in time.
-    fn goes_on_charging(&mut self, service: &Service, cx: &mut Context<'_>) -> bool {
-        if self.charging.comes_first() && !self.charging.is_on() {
-            self.charge_if_low(service, cx);
-        } else if self.charging.is_on() && self.tasks.iter().any(|held| !held.has_begun()) {
-            self.replan(cx);
-            let next = self.plan.next_task().and_then(|task| self.tasks.get(task));
-            let may_go =
-                next.is_some_and(|held| !held.has_begun() && self.tasks.may_begin(held.id(), cx.now.time));
-            if may_go && !self.plan.is_early() && !self.plan.schedule().strands(0.0, cx.travel) {
-                self.charging.end();
-            }
-        }
-        self.charging.is_on() || self.charging.comes_first()
-    }
-
-    /// Returns whether the robot has moved since the last look. `None` if no look is due.
-    pub(super) fn look_at_battery(&mut self, cx: &Context<'_>) -> Option<bool> {
-        self.charging.look(self.robot.pose().place, cx.now.time)
-    }
-
-    /// The body has stopped charging, or cannot get to its charger.
-    pub(super) fn leave_charger(&mut self, cx: &mut Context<'_>) {
-        self.charging.end_if_full(self.charge(), cx.config);
-        self.charging.fail(cx.now.time);
-        if self.charging.comes_first() {
-            // Many chargers stop just short of a full battery.
-            self.replan(cx);
-            if !self.plan.schedule().strands(0.0, cx.travel) {
-                self.charging.put_tasks_first();
-            }
         }
     }
 }

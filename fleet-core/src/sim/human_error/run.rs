@@ -35,6 +35,7 @@ impl Sim {
                 settings: settings.filter(|settings| settings.check().is_ok()),
                 numbers: scramble(case.storm.seed ^ scramble(k as u64)),
                 allocator: None,
+                pricing: None,
             };
             place.boot = 0;
             place.node = place.next_start(&sim.config, true)?;

@@ -34,7 +34,13 @@ impl Facts {
         }
         let wanted = queue.wanted_by(robot.id().node(), member.boot(), now.time);
         let shared = resource::chargers(&config.resources).flat_map(|charger| &charger.stops);
-        let charges = member.activity() == Activity::Charging
+        let activity = match member.activity() {
+            Activity::Idle if queue.tops_up(robot.id().node(), &config.resources, now.time) => {
+                Activity::Charging
+            }
+            activity => activity,
+        };
+        let charges = activity == Activity::Charging
             && wanted.is_none()
             && shared.chain(&config.chargers).any(|place| is_at(member, *place));
         if !charges && robot.battery().is_some_and(|battery| battery.level() <= 0.0) {
@@ -43,7 +49,7 @@ impl Facts {
         if queue.lacks_path(robot.id().node()) {
             return Condition::NoPath;
         }
-        match (wanted, member.activity()) {
+        match (wanted, activity) {
             (Some((Need::Any(_), [charger, ..])), _) => Condition::WaitingForCharger(Awaited::new(charger)),
             (Some((_, names)), _) => {
                 Condition::Waiting(names.iter().map(|name| Awaited::new(name)).collect())
@@ -100,9 +106,5 @@ impl Facts {
 }
 
 fn is_at(member: &Member, goal: Place) -> bool {
-    let here = member.robot().pose().place;
-    match (here.point(), goal.point()) {
-        (Some(here), Some(goal)) => here.distance(goal) <= Place::ARRIVED,
-        _ => here == goal,
-    }
+    member.robot().pose().place.is_at(goal)
 }

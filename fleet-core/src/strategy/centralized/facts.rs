@@ -7,6 +7,7 @@ use alloc::vec::Vec;
 use super::chargers::ChargerAccess;
 use super::floor::Floor;
 use super::inheritance::Inheritance;
+use super::prices::Prices;
 use super::reach::{self, Reach};
 use super::services::Services;
 use super::tasks::{Row, Tasks};
@@ -22,7 +23,7 @@ use crate::output::Event;
 use crate::regime::Strategy;
 use crate::sorted::{SortedMap, SortedSet};
 use crate::standing::{Standing, Urgency};
-use crate::task::Assurance;
+use crate::task::{Assurance, Task};
 use crate::time::{Time, UtcTime};
 
 /// This many heartbeats pass before who is there has been heard: one introduces a robot, and it joins with the next.
@@ -40,6 +41,7 @@ pub(super) struct Facts {
     pub(super) floor: Floor,
     pub(super) chargers: ChargerAccess,
     pub(super) trouble: Trouble,
+    pub(super) prices: Prices,
     pub(super) inheritance: Inheritance,
     pub(super) strategy: Strategy,
     /// Whether this coordinator led when it last looked, and whether a majority of the witnesses was there.
@@ -63,6 +65,7 @@ impl Facts {
             floor: Floor::default(),
             chargers: ChargerAccess::default(),
             trouble: Trouble::default(),
+            prices: Prices::default(),
             inheritance: Inheritance::default(),
             strategy,
             leading: false,
@@ -209,14 +212,25 @@ impl Facts {
     /// The robots that are not asked for a task, and why: they lack an ability, are unfit, failed at it a while ago, or
     /// cannot get there.
     pub(super) fn unable(&self, task: TaskId, now: Time) -> impl Iterator<Item = (RobotId, Decline)> + '_ {
-        let content = self.record(task).map(|record| &record.task);
+        let content = self.record(task).map(|record| &*record.task);
+        content
+            .into_iter()
+            .flat_map(move |task| self.unable_for(task, now))
+    }
+
+    /// The same for a task that may not be submitted.
+    pub(super) fn unable_for<'a>(
+        &'a self,
+        task: &'a Task,
+        now: Time,
+    ) -> impl Iterator<Item = (RobotId, Decline)> + 'a {
         let alive = self.members.iter().filter(|(_, member)| member.is_alive());
         alive.filter_map(move |(robot, member)| {
-            let decline = match member.robot().lacks(content?.needs()) {
+            let decline = match member.robot().lacks(task.needs()) {
                 Some(need) => Decline::Needs(need.clone()),
                 None if !member.is_fit() => Decline::NotTaking,
-                None if self.is_barred(task, robot, now) => Decline::Failed,
-                None => self.floor.objection(robot, content?)?,
+                None if self.is_barred(task.id(), robot, now) => Decline::Failed,
+                None => self.floor.objection(robot, task)?,
             };
             Some((robot, decline))
         })

@@ -305,6 +305,7 @@ impl Coordinator {
         (changing.revision, changing.is_stored, changing.until) = (Some(revision), is_stored, None);
         cx.out.event(Event::TaskChanged(task));
         self.ranges.forget(task);
+        self.facts.prices.forget(task);
         self.facts.judge_access(task);
         self.withdraw(task, cx);
         self.see_deadline(task, cx);

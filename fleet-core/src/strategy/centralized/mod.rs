@@ -29,6 +29,8 @@
 //! | `intake`, `changes`, `orders`, `claims`, `commitments`, `recall`, `surveys` | the inputs: what people, robots, other witnesses and traffic control say |
 //! | `follow`, `losses`, `endings` | what follows from changes of the ledger, and from the market's news |
 //! | `trouble`, `holdups` | detours and queues on the floor, and what they mean for tasks and robots |
+//! | `prices`, `pricing` | the own prices of robots, and when the leader asks for them |
+//! | `estimates` | who is asked about a task that is not submitted |
 //! | `timers` | what a part looks at again later |
 //! | `waiting` | why a task waits |
 //!
@@ -43,6 +45,7 @@ mod commitments;
 mod condition;
 mod delivery;
 mod endings;
+mod estimates;
 mod facts;
 mod floor;
 mod follow;
@@ -55,6 +58,8 @@ mod market;
 mod orders;
 mod pipeline;
 mod post;
+mod prices;
+mod pricing;
 mod proposals;
 mod ranges;
 pub(crate) mod reach;

@@ -104,6 +104,10 @@ impl Coordinator {
     /// Revises the plan if that is due, with the ways around what bars the floor. Returns whether there is a new one.
     fn revise_plan(&mut self, cx: &mut Context<'_>) -> bool {
         let is_due = self.horizon.next_timeout().is_some_and(|due| due <= cx.now.time);
+        if let Some(until) = is_due.then(|| self.ask_for_prices(cx)).flatten() {
+            self.horizon.put_off(until);
+            return false;
+        }
         if !(is_due && self.facts.trouble.has_bars()) {
             return self.horizon.step(&self.facts, &self.market, cx);
         }

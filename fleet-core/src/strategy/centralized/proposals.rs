@@ -122,7 +122,10 @@ impl Proposals {
         OpenTask {
             task: &record.task,
             standing: facts.standing(record, cx),
-            barred: refused.chain(barred.map(|robot| (robot, why(robot)))).collect(),
+            barred: refused
+                .chain(barred.map(|robot| (robot, why(robot))))
+                .chain(facts.prices.objections(id))
+                .collect(),
         }
     }
 }

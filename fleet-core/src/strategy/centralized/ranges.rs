@@ -99,10 +99,12 @@ impl Facts {
             if way(cx.travel, here, job.first()).is_none() {
                 continue;
             }
-            let (docks, trip) = (
-                self.chargers.docks_for(robot, cx.config),
-                Trip::of(&job, robot.speed()),
-            );
+            let docks = self.chargers.docks_for(robot, cx.config);
+            let mut trip = Trip::of(&job, robot.speed());
+            trip.seconds += self
+                .prices
+                .of(id, task)
+                .map_or(0.0, |price| price.time().as_secs_f64());
             let reach = Reach::of(robot, &docks)?;
             if reach.lasts(here, &trip, cx.travel) || reach.refill(here, &trip, cx.travel).is_some() {
                 return None;

@@ -203,6 +203,7 @@ impl Coordinator {
                     | Decline::Charging
                     | Decline::Failed
                     | Decline::OutOfRange
+                    | Decline::Own(_)
             )
         };
         let said = self
@@ -244,6 +245,8 @@ impl Coordinator {
             Some(Unfit::Declined(Decline::Failed))
         } else if !member.is_responsive(now.time, config) {
             Some(Unfit::Silent)
+        } else if let Some(own) = self.facts.prices.objection(robot, task.id()) {
+            Some(Unfit::Declined(own))
         } else if self.facts.services.halt_of(robot) != HaltState::Free {
             Some(Unfit::Halted)
         } else if self.facts.services.drain_of(robot).value.is_some() {

@@ -40,15 +40,21 @@ pub(crate) trait Robot {
     fn room(&self, now: UtcTime, config: &Config) -> (usize, bool);
     /// Whether it is able to do the task, and has not done it already.
     fn may_do(&self, task: &Task) -> bool;
-    /// Whether the robot cannot take the task for now: its commitments forbid that, or its way there crosses a resource
+    /// Whether it has not finished a charge that it needs, and would break that off for a critical task.
+    fn takes_only_critical(&self) -> bool;
+    /// Whether the robot cannot take the task for now: its application or its commitments forbid that, or its way there crosses a resource
     /// that it may not use, or floor that it will not get.
     fn is_barred_from(&self, task: &Task, cx: &mut Context<'_>) -> bool;
+    /// Whether it adds a price of its own to its bid for the task.
+    fn adds_to(&self, task: &Task) -> bool;
     /// What the leader has last said of the floor, and of inherited urgency.
     fn briefing(&self) -> &Briefing;
     /// What the robot's health forbids.
     fn restriction(&self) -> &Restriction;
     /// A number for a task that may come into its plan.
     fn new_key(&mut self) -> u32;
+    /// Prepares a task for its plan, with its own price. `None` if there is no way between the stops.
+    fn job(&self, key: u32, task: &Task, standing: &Standing, cx: &mut Context<'_>) -> Option<Job>;
     /// Takes a task that it chose, and claims it; `false` if it does not fit any more.
     fn claim(&mut self, task: Arc<Task>, standing: Standing, epoch: Epoch, cx: &mut Context<'_>) -> bool;
     /// Under a later epoch somebody else had a task that it claims, and it is open again: lets it go, if it has not begun
@@ -172,6 +178,12 @@ impl Distributed {
         if self.bidding.set_only_now(only_now) {
             self.agenda.look_at_all(&self.board);
         }
+        if self.bidding.set_only_critical(robot.takes_only_critical()) {
+            // The prices of the critical tasks change too, by the way back to the charger.
+            self.board.iter().for_each(|(task, _)| self.consensus.close(task));
+            self.consensus.think(now, cx.travel);
+            self.agenda.look_at_all(&self.board);
+        }
         for task in self.agenda.take_to_look_at() {
             if self.has_moved_on(task) {
                 robot.let_go(task, cx);
@@ -235,7 +247,8 @@ impl Distributed {
                 let known = self.consensus.urgency(task);
                 if known.is_none() || urgency.is_some_and(|urgency| known != Some(urgency)) {
                     let standing = self.bidding.standing(&content, submitted, cx);
-                    let job = Job::new(robot.new_key(), &content, &standing, cx.travel);
+                    let key = robot.new_key();
+                    let job = robot.job(key, &content, &standing, cx);
                     self.consensus
                         .open(task, urgency.unwrap_or(standing.urgency), job);
                 }
@@ -260,6 +273,8 @@ impl Distributed {
             let patient = (choice.at + commit).min(opened + commit * STRAY);
             let (may, due) = match next.contains(&choice.key) {
                 _ if self.board.is_bound(choice.task) => self.team_is_due(&choice, cx),
+                // It may have won only because the bundles of better robots are full. Until it claims, they can outbid it.
+                _ if next.first() != Some(&choice.key) && self.is_marked_up(choice.task, robot) => continue,
                 true => (true, settled),
                 // A coordinator may yet think of something better, but not for long while others stand about.
                 false if advised && !self.advice.others_are_idle() => continue,
@@ -275,6 +290,11 @@ impl Distributed {
             }
         }
         self.see_claims(robot, cx);
+    }
+
+    fn is_marked_up(&self, task: TaskId, robot: &dyn Robot) -> bool {
+        let content = self.board.get(task).and_then(|post| post.content());
+        content.is_some_and(|(task, _)| robot.adds_to(task))
     }
 
     fn claim(&mut self, choice: &Choice, robot: &mut dyn Robot, cx: &mut Context<'_>) -> bool {
@@ -323,7 +343,7 @@ impl Distributed {
             .collect();
         for (task, submitted) in able {
             let standing = cx.standing(task, *submitted);
-            let job = Job::new(u32::MAX, task, &standing, cx.travel);
+            let job = robot.job(u32::MAX, task, &standing, cx);
             let job = job.filter(|job| plan.best_insertion(job, cx.travel) == Err(Decline::Battery));
             if job.is_some_and(|job| robot.charge_for(&job, cx)) {
                 return;

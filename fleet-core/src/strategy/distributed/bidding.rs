@@ -38,6 +38,8 @@ pub(super) struct Bidding {
     over: SortedMap<TaskId, Epoch>,
     /// Whether it bids only for what can begin now.
     only_now: bool,
+    /// Whether it bids only for critical tasks.
+    only_critical: bool,
     /// The restriction under which the robot last looked at the tasks.
     restriction: Restriction,
     /// And the briefing.
@@ -190,6 +192,11 @@ impl Bidding {
     /// Returns whether this is a change.
     pub(super) const fn set_only_now(&mut self, only_now: bool) -> bool {
         core::mem::replace(&mut self.only_now, only_now) != only_now
+    }
+
+    /// Returns whether this is a change.
+    pub(super) const fn set_only_critical(&mut self, only_critical: bool) -> bool {
+        core::mem::replace(&mut self.only_critical, only_critical) != only_critical
     }
 
     /// Whether the robot's plan is to be looked at. If so, it counts as looked at now.

@@ -207,7 +207,7 @@ impl Growth<'_> {
             + model.rates[self.robot].metre * (leg + flat.metres)
             + model.weights.work * service
             + route::waiting(model, stop as u32, free)
-            + route::leaving(model, self.robot, stop as u32);
+            + route::assigning(model, self.robot, stop as u32);
         let label = Label {
             last: stop as u32,
             free,

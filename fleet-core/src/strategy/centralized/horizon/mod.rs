@@ -81,6 +81,11 @@ impl Horizon {
         self.due = Some(self.due.map_or(time, |due| due.min(time)));
     }
 
+    /// The revision that is due waits until this time, unless there is news before.
+    pub(super) const fn put_off(&mut self, until: Time) {
+        self.due = Some(until);
+    }
+
     /// A robot has come, is late, or needs tasks: perhaps there is a better plan around it.
     pub(super) fn stir(&mut self, robot: RobotId, facts: &Facts, cx: &Context<'_>) {
         if facts.plans_for(robot, cx.now.time) {
@@ -179,6 +184,11 @@ impl Horizon {
     /// `None` while a mostly new plan is being searched.
     pub(super) fn plan(&self) -> Option<&Plan> {
         (!self.search.is_draft()).then_some(&self.plan)
+    }
+
+    /// All planned tasks, each with its robot. Those of a draft are among them.
+    pub(super) fn planned(&self) -> impl Iterator<Item = (TaskId, RobotId)> + '_ {
+        self.plan.tasks()
     }
 
     /// Whether the plan has seen this task, and has it wait.

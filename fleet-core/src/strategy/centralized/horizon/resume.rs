@@ -11,6 +11,7 @@ use crate::context::Context;
 use crate::ids::{RobotId, TaskId};
 use crate::ledger::TaskRecord;
 use crate::membership::Member;
+use crate::pricing::OwnPrices;
 use crate::sorted::{SortedMap, SortedSet};
 
 /// A route is filled up to this many tasks. From 8 to 18, routes hardly differ. The work of a revision grows with it.
@@ -30,7 +31,11 @@ impl Horizon {
         self.peers.regroup(work, facts, cx);
         let routes = self.kept_routes(work, depth, cx);
         let robots = self.robots_in_plan(work, &routes, depth, facts, cx);
-        let in_plan = |record: &TaskRecord| self.task_in_plan(record, work, facts, market, cx);
+        let prices = facts.prices.by_task();
+        let in_plan = |record: &TaskRecord| {
+            let one = self.task_in_plan(record, work, facts, market, cx);
+            with_prices(one, prices.get(&record.task.id()))
+        };
         let open: Vec<TaskInPlan> = work.open.iter().copied().map(in_plan).collect();
         let routed: SortedSet<&TaskId> = routes.iter().flat_map(|(_, tasks)| tasks).collect();
         let held = work.held.keys().filter_map(|task| facts.record(*task));
@@ -123,6 +128,7 @@ impl Horizon {
                 robot: when_free(member.robot(), free, &docks, cx),
                 free,
                 docks,
+                slowness: facts.prices.slowness(id),
                 waits_for_team: work.in_teams.contains(&id),
                 // What a robot has already it may keep, however few tasks are left.
                 room: room.max(holds.get(&id).copied().unwrap_or(0)),
@@ -149,8 +155,20 @@ impl Horizon {
             bound: !record.task.team().is_empty() && facts.is_bound(task),
             holder,
             barred: self.limits.barred(task, stays, work, facts, cx.now.time),
+            prices: None,
         }
     }
+}
+
+/// A robot that declines a task does not get it, but may keep it.
+fn with_prices(mut one: TaskInPlan, prices: Option<&OwnPrices>) -> TaskInPlan {
+    for (robot, price) in prices.iter().flat_map(|prices| prices.iter()) {
+        if price.refusal().is_some() && one.holder != Some(*robot) {
+            one.barred.insert(*robot);
+        }
+    }
+    one.prices = prices.cloned();
+    one
 }
 
 /// Returns how many tasks a robot may have if robots have this many on `average`. One more than the next task is always

@@ -76,7 +76,7 @@ impl Facts {
         self.strategy != Strategy::Distributed && self.may_award(now)
     }
 
-    pub(super) fn plans_for_any(&self, now: Time) -> bool {
+    pub(in crate::strategy::centralized) fn plans_for_any(&self, now: Time) -> bool {
         self.plans_for_all(now) || (self.strategy != Strategy::Distributed && !self.adrift.is_empty())
     }
 

@@ -213,6 +213,10 @@ pub(super) fn declined(sale: &Bidding, facts: &Facts, now: Time) -> Vec<(RobotId
         .answers
         .iter()
         .filter_map(|(robot, (_, answer))| match answer {
+            Answer::Decline(Decline::TooCostly) => {
+                let own = facts.prices.objection(*robot, sale.task);
+                Some((*robot, own.unwrap_or(Decline::TooCostly)))
+            }
             Answer::Decline(reason) => Some((*robot, reason.clone())),
             Answer::Bid(_) => None,
         });

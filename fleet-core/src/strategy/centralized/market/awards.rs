@@ -18,6 +18,7 @@ use crate::message::{Answer, Award, Lot, Message};
 use crate::objective::Cost;
 use crate::output::{Awarded, Event};
 use crate::planted::{self, Bug};
+use crate::pricing::OwnTerm;
 use crate::sorted::SortedSet;
 use crate::time::Time;
 use crate::transport::Class;
@@ -180,7 +181,11 @@ impl Market {
             if let Some(sale) = self.lots.get_mut(offer.lot)
                 && let Some(awarded) = sale.explanation.take()
             {
+                let prices = own_prices(&awarded, facts);
                 cx.out.event(Event::Awarded(awarded));
+                if !prices.is_empty() {
+                    cx.out.event(Event::OwnPrices { task, robots: prices });
+                }
                 let robots = core::mem::take(&mut sale.holdups);
                 if !robots.is_empty() {
                     cx.out.event(Event::Holdups { task, robots });
@@ -377,4 +382,21 @@ fn holdups(award: &Awarded, facts: &Facts) -> Vec<(RobotId, Holdup)> {
         .iter()
         .map(|(robot, _)| (*robot, facts.holdups(*robot).of(stops())));
     all.filter(|(_, holdup)| *holdup != Holdup::default()).collect()
+}
+
+/// What the winner and the other bidders have added by themselves.
+fn own_prices(award: &Awarded, facts: &Facts) -> Vec<(RobotId, OwnTerm)> {
+    let bidders = award.bids.iter().map(|(robot, _)| *robot);
+    let robots: SortedSet<RobotId> = bidders.chain([award.robot]).collect();
+    let term = |robot: RobotId| {
+        let price = facts.prices.of(robot, award.task).cloned().unwrap_or_default();
+        Some((
+            robot,
+            OwnTerm::of(
+                &price,
+                facts.prices.slowness(robot).map_or(1.0, |factor| factor.0),
+            )?,
+        ))
+    };
+    robots.into_iter().filter_map(term).collect()
 }

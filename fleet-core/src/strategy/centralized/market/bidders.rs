@@ -35,7 +35,7 @@ impl Bidders {
 
     /// Returns the robots that are asked for a task, by id, and those that are able but too booked. The task has gone
     /// unsold if its `reach` is above 0.
-    pub(super) fn invite(
+    pub(crate) fn invite(
         &self,
         task: &Task,
         planned: Option<RobotId>,

@@ -1,0 +1,41 @@
+//! Which robots are asked about a task that is not submitted, and how many tasks would go before it.
+
+use alloc::vec::Vec;
+
+use super::Coordinator;
+use super::market::Bidders;
+use crate::bid::Decline;
+use crate::context::Context;
+use crate::ids::RobotId;
+use crate::standing::Urgency;
+use crate::task::Task;
+
+impl Coordinator {
+    /// The robots that an auction of `task` would ask, and those that cannot do it, each with the reason.
+    pub(crate) fn bidders_for(
+        &self,
+        task: &Task,
+        cx: &mut Context<'_>,
+    ) -> (Vec<RobotId>, Vec<(RobotId, Decline)>) {
+        let (invited, _) = Bidders::default().invite(task, None, 0, &self.facts, cx);
+        (invited, self.facts.unable_for(task, cx.now.time).collect())
+    }
+
+    /// The robots that have not left, and are not heard now.
+    pub(crate) fn unheard(&self, cx: &Context<'_>) -> Vec<RobotId> {
+        let members = self.facts.members.iter();
+        let unheard = members.filter(|(_, it)| it.is_alive() && !it.is_responsive(cx.now.time, cx.config));
+        unheard.map(|(robot, _)| robot).collect()
+    }
+
+    /// How many tasks that have at least this `urgency` could begin now, and have no robot.
+    pub(crate) fn waiting_with(&self, urgency: Urgency, cx: &Context<'_>) -> usize {
+        let facts = &self.facts;
+        let free = facts
+            .tasks
+            .ids()
+            .filter(|task| facts.is_free(*task) && !facts.is_for_later(*task, cx.now.utc));
+        free.filter(|task| facts.urgency(*task, cx) >= Some(urgency))
+            .count()
+    }
+}
