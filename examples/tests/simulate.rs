@@ -11,6 +11,7 @@ mod lockstep;
 mod operations;
 mod options;
 mod patterns;
+mod prices;
 mod problems;
 mod refusals;
 mod resources;

@@ -67,7 +67,7 @@ TOO_SHORT = 0.3  # with less time left, what cannot be done yet is not asked for
 SILENT = 2.0  # a robot that was silent for this many seconds is not waited for
 REPORT = 0.5  # seconds that the reports of bodies are waited for once all robots have confirmed a halt
 OPEN = ("submitted", "open", "held", "running")
-LOOKS = ("list", "status", "explain")  # what an observer may ask
+LOOKS = ("list", "status", "explain", "estimate")  # what an observer may ask
 URGENT = ("halt", "pause", "resume")
 NOT_LEADING = "the orchestrator that leads must do this, and none is there"
 USERS = ("note", "stops", "results", "values", "names", "why")  # below these keys, no id is replaced by its name
@@ -274,6 +274,10 @@ class Fleet:
     def explain(self, task: str) -> Json:
         """Why a robot has a task, or why it waits."""
         return self._shown(self.best("explain", {"id": task}, knows_why))
+
+    def estimate(self, task: Json) -> Json:
+        """Which `robot` would do `task`, and when it would `end`. Nothing is submitted, and the task needs no id."""
+        return self._shown(self.best("estimate", {"task": task}))
 
     def is_done(self) -> bool:
         """Whether no task is left to do. False while the orchestrator that answers is without its memory."""

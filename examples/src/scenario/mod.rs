@@ -85,12 +85,14 @@ pub struct NamedRobot {
 }
 
 /// What the files say of one robot's simulated body.
-#[derive(Clone, Copy)]
+#[derive(Clone)]
 pub(crate) struct OwnBody {
     /// From empty to full.
     pub(crate) charging_time: Option<Duration>,
     /// How it brakes and turns.
     pub(crate) model: Option<BodyModel>,
+    /// What its robot adds to bids. The body is as slow as that says.
+    pub(crate) prices: Option<std::sync::Arc<fleet_core::PriceList>>,
 }
 
 /// A task and when it becomes known.

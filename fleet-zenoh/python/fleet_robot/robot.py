@@ -183,6 +183,7 @@ class Robot:
         localisations: Reading[int] | None = None,
         fallen: Reading[bool] | None = None,
         manual: Reading[bool] | None = None,
+        prices: Reading[Mapping[str, Any]] | None = None,
     ) -> None:
         """Starts `robot`, and serves it until Ctrl-C, SIGTERM or `stop`. Raises `ProgramError` if it does not start.
 
@@ -191,7 +192,8 @@ class Robot:
         `unavailable` why the body can take no task; and `radius` its present radius, if a load or a fall changes that.
         `pose_age` returns the seconds since the pose was measured; `fallen` whether the body lies on the floor; and `manual`
         whether a person steers it. `localisations` counts how often the body was localised anew: after each increase the
-        fleet believes the pose, wherever that is. Do not count a reset of the odometry.
+        fleet believes the pose, wherever that is. Do not count a reset of the odometry. `prices` returns what the robot adds
+        to its bids, such as `{"slowness": 1.5, "actions": {"pick": {"time": 20}, "weld": {"decline": "the torch is cold"}}}`.
 
         If the variable FLEET_BODY_SOCKET is set, this starts nothing and connects there.
         """
@@ -209,6 +211,7 @@ class Robot:
             localisations=localisations,
             fallen=fallen,
             manual=manual,
+            prices=prices,
         )
         if sys.version_info < (3, 10) and threading.current_thread() is threading.main_thread():
             # There, locks and queues belong to the loop that was current when the user made them.
@@ -229,6 +232,7 @@ class Robot:
         localisations: Reading[int] | None = None,
         fallen: Reading[bool] | None = None,
         manual: Reading[bool] | None = None,
+        prices: Reading[Mapping[str, Any]] | None = None,
     ) -> None:
         """Like `run`, on the event loop that runs already. To cancel it halts the body and ends `robot` at once."""
         if "drive" in self._functions and "velocity" in self._functions:
@@ -247,6 +251,7 @@ class Robot:
             "localisations": localisations,
             "fallen": fallen,
             "manual": manual,
+            "prices": prices,
         }
         for name, function in readings.items():
             if callable(function):

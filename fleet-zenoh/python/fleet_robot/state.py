@@ -11,6 +11,7 @@ from .handlers import Handlers
 
 TEXT = 1_000  # characters of a text at most
 HEALTH = 32 << 10  # bytes of all health checks at most: half of a line
+PRICES = 16 << 10  # bytes of all prices at most
 SIZES = {  # what `robot` accepts
     "radius": (0.01, 50),
     "pose_error": (0, 5),
@@ -76,6 +77,28 @@ def health(value: Any) -> list[Json]:
     return checks
 
 
+def price(value: Any, numbers: Iterable[str]) -> Json:
+    checked: Json = {}
+    for key, stated in value.items():
+        if stated is None:
+            continue
+        if key == "decline":
+            checked[key] = text(stated) if stated else None
+        elif key not in numbers:
+            raise ValueError(f"a price has no key {key!r}")
+        elif not math.isnan(number := float(stated)):  # JSON has no NaN or infinity, and a wrong price must not stop the robot
+            checked[key] = max(-1e9, min(number, 1e9))
+    return checked
+
+
+def prices(value: Any) -> Json:
+    checked = price({**value, "actions": None}, ("slowness", "cost", "time"))
+    checked["actions"] = {text(name): price(one, ("cost", "time")) for name, one in (value.get("actions") or {}).items()}
+    if len(json.dumps(checked)) > PRICES:
+        raise ValueError(f"the prices have more than {PRICES} bytes")
+    return checked
+
+
 def unavailable(value: Any) -> str | None:
     return text(value) if value else None
 
@@ -90,6 +113,7 @@ FIELDS: dict[str, Callable[[Any], object]] = {
     "load": load,
     "radius": lambda value: size("radius", value),
     "health": health,
+    "prices": prices,
     "unavailable": unavailable,
 }
 
@@ -102,6 +126,8 @@ def read_fields(handlers: Handlers, names: Iterable[str], before: Json) -> Json:
             continue
         try:
             value = handlers.call(handlers.functions[name])
+            if name == "prices" and value is None:
+                value = {}  # to leave them out would keep the former ones
             if value is not None and (value := FIELDS[name](value)) is not None:
                 state[name] = value
             handlers.troubles.pop(name, None)

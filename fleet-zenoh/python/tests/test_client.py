@@ -95,6 +95,7 @@ class Real(WithFile):
             news = client.news(quiet=0.05)
             next(news)
             task = {"id": TASK, "robot": ROBOT, "stops": [{"x": 0, "y": 0}], "note": fleet.id_of(TASK)}
+            self.assertEqual(until(lambda: client.estimate({"stops": task["stops"]})["robot"]), ROBOT)
             self.assertEqual(client.submit([task])["accepted"], [TASK])
             done = until(lambda: (item := next(news)) and "done" in item.values() and item)
             self.assertEqual((done["task"], done["robot"]), (TASK, ROBOT))

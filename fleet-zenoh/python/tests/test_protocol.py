@@ -375,6 +375,14 @@ class State(Case):
             state, {"seq": 1, "pose": [1, 2, 3], "battery": 1, "load": 1, "health": checks, "unavailable": "in manual mode"}
         )
 
+    def test_prices_mean_what_they_say_in_python(self):
+        actions = {"pick": {"time": math.inf, "decline": False}, "weld": {"decline": "cold"}}
+        self.value = {"slowness": math.nan, "cost": 3, "actions": actions}
+        stated = {"cost": 3, "actions": {"pick": {"time": 1e9, "decline": None}, "weld": {"decline": "cold"}}}
+        self.assertEqual(self.start(prices=self.reading)["prices"], stated)
+        self.value = None
+        self.state_with(lambda state: state["prices"] == {"actions": {}})
+
     @skipUnless(numpy, "needs NumPy")
     def test_numpy(self):
         state = self.start(

@@ -10,7 +10,7 @@
 //! | orchestrator | frames and news, under its own id; answers | frames to itself, and to its neighbours; news; questions |
 //! | operator | all questions, under its own id | answers to its own questions; news |
 //! | submitter | `submit`, `change`, `cancel` and what an observer sends, under its own id | answers to its own questions; news |
-//! | observer | `list`, `status`, `explain`, `settings` and `traffic`, under its own id | answers to its own questions; news |
+//! | observer | `list`, `status`, `explain`, `estimate`, `settings` and `traffic`, under its own id | answers to its own questions; news |
 //! | router | everything | everything |
 //!
 //! Robots and orchestrators can declare only themselves alive, the other roles nobody. All roles can see which

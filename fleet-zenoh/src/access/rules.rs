@@ -129,6 +129,7 @@ const PEOPLE: &[Grant] = &[
             "ask/list/{id}",
             "ask/status/{id}",
             "ask/explain/{id}",
+            "ask/estimate/{id}",
             "ask/rollout/{id}",
             "ask/settings/{id}",
             "ask/traffic/{id}",

@@ -129,7 +129,7 @@ impl Fleet {
             let footprint = table
                 .footprint(Footprint::new())
                 .map_err(|error| wrong(error.to_string()))?;
-            robots.push((NamedRobot { name, robot }, footprint, one.body));
+            robots.push((NamedRobot { name, robot }, footprint, one.body.clone()));
         }
         Ok(robots)
     }
@@ -158,6 +158,7 @@ fn body(file: &File, brakes: bool) -> Result<OwnBody, Wrong> {
     Ok(OwnBody {
         charging_time: Some(file.settings.charging_time()?),
         model: dynamics.map(BodyModel::new),
+        prices: file.settings.robot.price_list()?.map(std::sync::Arc::new),
     })
 }
 

@@ -93,6 +93,7 @@ pub(super) struct RobotsKeys {
     pub(super) capacity: Vec<f64>,
     pub(super) battery: Option<BatteryKeys>,
     pub(super) charging_time: Option<f64>,
+    pub(super) prices: Option<fleet_site::settings::PricesTable>,
     pub(super) radius: Option<f64>,
     pub(super) loaded_radius: Option<f64>,
     pub(super) dock: Option<f64>,

@@ -120,6 +120,10 @@ impl Operations {
             if let Some(model) = body.model {
                 sim.set_body(named.robot.id(), model);
             }
+            if let Some(prices) = &body.prices {
+                sim.set_pricing(named.robot.id(), prices.clone());
+                sim.slow_down(named.robot.id(), prices.clone());
+            }
             if let Some(time) = body.charging_time {
                 sim.set_charging_time(named.robot.id(), time);
             }

@@ -61,9 +61,16 @@ pub(super) fn bodies(groups: &[RobotsKeys], sizes: &[usize]) -> Result<Vec<OwnBo
             Some(0.0) => return Err(Wrong::new(key, "must be greater than zero")),
             time => time.map(|time| values::seconds(&key, time)).transpose()?,
         };
+        let prices = group
+            .prices
+            .as_ref()
+            .map(|prices| prices.list(&group.actions))
+            .transpose();
+        let prices = prices.map_err(|wrong| wrong.within(format_args!("robots[{k}].prices")))?;
         all.extend(std::iter::repeat_n(
             OwnBody {
                 charging_time,
+                prices: prices.map(std::sync::Arc::new),
                 model: None,
             },
             sizes[k],

@@ -78,10 +78,12 @@ pub enum Verb {
     Retire,
     /// Confirms doubted poses.
     ConfirmPose,
+    /// Asks which robot would do a task, and when it would end.
+    Estimate,
 }
 
 impl Verb {
-    const ALL: [(Verb, &str); 26] = [
+    const ALL: [(Verb, &str); 27] = [
         (Verb::Submit, "submit"),
         (Verb::Cancel, "cancel"),
         (Verb::Drain, "drain"),
@@ -108,6 +110,7 @@ impl Verb {
         (Verb::Unload, "unload"),
         (Verb::Retire, "retire"),
         (Verb::ConfirmPose, "confirm-pose"),
+        (Verb::Estimate, "estimate"),
     ];
 
     /// Returns all verbs.
@@ -132,7 +135,13 @@ impl Verb {
     pub fn is_order(self) -> bool {
         !matches!(
             self,
-            Verb::List | Verb::Status | Verb::Explain | Verb::Rollout | Verb::Settings | Verb::Traffic
+            Verb::List
+                | Verb::Status
+                | Verb::Explain
+                | Verb::Rollout
+                | Verb::Settings
+                | Verb::Traffic
+                | Verb::Estimate
         )
     }
 

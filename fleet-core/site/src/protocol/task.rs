@@ -155,30 +155,42 @@ pub struct Award {
     pub declined: Vec<Declined>,
     /// The robots that did not answer.
     pub silent: Vec<String>,
+    /// What the winner has added by itself. An award by the plan has this too, and no bids.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub own: Option<OwnTerm>,
 }
 
 impl Award {
     /// Describes an award.
     pub fn of(award: &Awarded) -> Self {
-        let bid = |(robot, bid): &(RobotId, fleet_core::Bid)| {
-            let terms = bid.terms.named().into_iter().filter(|(_, value)| *value != 0.0);
-            Bid {
-                robot: names::robot(*robot),
-                cost: bid.cost(),
-                terms: terms.map(|(name, value)| (name.to_owned(), value)).collect(),
-                ..Bid::default()
-            }
-        };
         Award {
             robot: names::robot(award.robot),
             epoch: epoch(award.epoch),
             cost: award.cost.value(),
             second: award.second.map(Cost::value),
             opened: award.opened.as_secs_f64(),
-            bids: award.bids.iter().map(bid).collect(),
+            bids: award
+                .bids
+                .iter()
+                .map(|(robot, bid)| Bid::of(*robot, bid))
+                .collect(),
             declined: award.declined.iter().map(Declined::of).collect(),
             silent: award.silent.iter().copied().map(names::robot).collect(),
+            own: None,
         }
+    }
+
+    /// Adds what [`Event::OwnPrices`](fleet_core::Event::OwnPrices) says of the robots.
+    #[must_use]
+    pub fn with_own_prices(mut self, prices: &[(RobotId, fleet_core::OwnTerm)]) -> Self {
+        let by_name: BTreeMap<_, _> = prices
+            .iter()
+            .map(|(robot, it)| (names::robot(*robot), it))
+            .collect();
+        let own = |robot: &String| by_name.get(robot).copied().map(OwnTerm::of);
+        self.own = own(&self.robot);
+        self.bids.iter_mut().for_each(|bid| bid.own = own(&bid.robot));
+        self
     }
 
     /// Adds what [`Event::Holdups`](fleet_core::Event::Holdups) says of the bids.
@@ -216,6 +228,45 @@ pub struct Bid {
     /// The seconds in queues at the stops that the terms include.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub queue: Option<f64>,
+    /// What the robot has added by itself. The terms include it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub own: Option<OwnTerm>,
+}
+
+impl Bid {
+    pub(super) fn of(robot: RobotId, bid: &fleet_core::Bid) -> Self {
+        let terms = bid.terms.named().into_iter().filter(|(_, value)| *value != 0.0);
+        Bid {
+            robot: names::robot(robot),
+            cost: bid.cost(),
+            terms: terms.map(|(name, value)| (name.to_owned(), value)).collect(),
+            ..Bid::default()
+        }
+    }
+}
+
+/// What a robot has added to its price by itself.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(default)]
+#[non_exhaustive]
+pub struct OwnTerm {
+    /// Its cost for the task.
+    pub cost: f64,
+    /// How many seconds longer it needs for the task.
+    pub time: f64,
+    /// How many times as long its drives take.
+    pub slowness: f64,
+}
+
+impl OwnTerm {
+    pub(super) fn of(term: &fleet_core::OwnTerm) -> Self {
+        OwnTerm {
+            cost: term.cost(),
+            time: term.time().as_secs_f64(),
+            slowness: term.slowness(),
+        }
+    }
 }
 
 /// A robot that did not bid.

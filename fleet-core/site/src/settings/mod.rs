@@ -12,6 +12,7 @@
 
 mod choices;
 mod file;
+mod prices;
 mod robot;
 mod timing;
 
@@ -25,6 +26,7 @@ use fleet_core::movement::Footprint;
 use fleet_core::{Config, NodeId, Place, Robot, RobotId};
 use fleet_files::moment::{self, TimeZone};
 use fleet_maps::SiteMap;
+pub use prices::PricesTable;
 pub use robot::RobotTable;
 pub use timing::{Assumed, Timing, span};
 

@@ -4,11 +4,12 @@ use std::path::PathBuf;
 
 use fleet_core::movement::Footprint;
 use fleet_core::travel::Dynamics;
-use fleet_core::{Abilities, Ability, BatterySpec, Place, Point, Pose, Robot, RobotId, RobotSpec};
+use fleet_core::{Abilities, Ability, BatterySpec, Place, Point, Pose, PriceList, Robot, RobotId, RobotSpec};
 use fleet_maps::SiteMap;
 use serde::Deserialize;
 
 use super::choices::BodyKind;
+use super::prices::PricesTable;
 use crate::Wrong;
 
 /// The table `[robot]` of a settings file.
@@ -52,6 +53,8 @@ pub struct RobotTable {
     pub abilities: Abilities,
     /// The actions that the robot can do at a stop. It gets no task with another action.
     pub actions: Vec<String>,
+    /// What the robot adds to its bids, unless its body states prices.
+    pub prices: Option<PricesTable>,
     /// What the robot can carry, in up to four dimensions.
     pub capacity: Vec<f64>,
     /// The robot's battery. Without one, the robot never charges.
@@ -84,6 +87,7 @@ impl RobotTable {
             let wrong = |invalid: fleet_core::Invalid| Wrong::new("robot.actions", invalid.problem);
             spec.abilities.insert(Ability::of_action(action).map_err(wrong)?);
         }
+        self.price_list()?;
         spec.capacity.clone_from(&self.capacity);
         spec.battery = self.battery;
         Robot::new(spec).map_err(|invalid| Wrong::from(invalid).within("robot"))
@@ -109,6 +113,15 @@ impl RobotTable {
         keys.into_iter()
             .try_fold(stated, set)
             .map_err(|invalid| Wrong::from(invalid).within("robot"))
+    }
+
+    /// Returns what the robot adds to its bids, if the table says so.
+    ///
+    /// # Errors
+    /// Names the field that is wrong.
+    pub fn price_list(&self) -> Result<Option<PriceList>, Wrong> {
+        let list = self.prices.as_ref().map(|prices| prices.list(&self.actions));
+        list.transpose().map_err(|wrong| wrong.within("robot.prices"))
     }
 
     /// Returns how the simulated body brakes and turns.

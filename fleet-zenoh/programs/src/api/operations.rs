@@ -86,6 +86,12 @@ impl Table<'_> {
         );
         (post.method, post.verb) = (Method::POST, Some(Verb::Cancel));
 
+        let body = self.schemas.request::<NewTask>();
+        let summary = "Ask which robot would do a task, and when it would end. Nothing is submitted";
+        let post =
+            self.add::<NoQuery, typed::Estimate>("/v1/estimates", "estimate_task", summary, tasks::estimate);
+        (post.method, post.body) = (Method::POST, Some(body));
+
         let summary = "Show a task, and why it went to its robot or waits";
         self.add::<NoQuery, typed::Explanation>("/v1/tasks/{id}", "get_task", summary, tasks::show);
         self.add::<TaskQuery, TaskList>(

@@ -5,7 +5,7 @@ use std::time::Duration;
 use axum::http::StatusCode;
 use fleet_core::TaskId;
 use fleet_live::v1::Failure;
-use fleet_site::protocol::{Explain, List, Moment, Refusals, Submit, Verb};
+use fleet_site::protocol::{Explain, GetEstimate, List, Moment, Refusals, Submit, Verb};
 use serde::Deserialize;
 use serde_json::{Value, json};
 
@@ -22,17 +22,8 @@ const NODE: Duration = Duration::from_secs(2);
 pub(super) fn submit(relay: &Relay, mut call: Call) -> Answer {
     set_id(&mut call)?;
     let was_known = is_known(relay, &call)?;
-    let answer = relay
-        .ask(&call, &Submit::new(vec![call.body.clone()]))
-        .map_err(|error| match error {
-            // The caller has sent one task, and no list.
-            AskError::Refused(Wrong { field, message }) => failure(
-                StatusCode::CONFLICT,
-                field.trim_start_matches("tasks[0]").trim_start_matches('.'),
-                message,
-            ),
-            error => refused(error),
-        })?;
+    let answer = relay.ask(&call, &Submit::new(vec![call.body.clone()]));
+    let answer = answer.map_err(|error| refused_below("tasks[0]", error))?;
     if let Some(task) = answer.refused.first() {
         return Err(failure(StatusCode::CONFLICT, &task.field, &task.message));
     }
@@ -42,6 +33,26 @@ pub(super) fn submit(relay: &Relay, mut call: Call) -> Answer {
         StatusCode::CREATED
     };
     Ok((status, json!({ "id": call.id })))
+}
+
+pub(super) fn estimate(relay: &Relay, call: Call) -> Answer {
+    let answer = relay.ask(&call, &GetEstimate::new(call.body.clone()));
+    Ok((
+        StatusCode::OK,
+        answer.map_err(|error| refused_below("task", error))?.into_json(),
+    ))
+}
+
+/// The caller has sent only the task, which the question has under this `key`.
+fn refused_below(key: &str, error: AskError) -> Failure {
+    match error {
+        AskError::Refused(Wrong { field, message }) => failure(
+            StatusCode::CONFLICT,
+            field.trim_start_matches(key).trim_start_matches('.'),
+            message,
+        ),
+        error => refused(error),
+    }
 }
 
 pub(super) fn show(relay: &Relay, call: Call) -> Answer {

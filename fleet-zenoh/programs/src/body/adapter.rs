@@ -1,5 +1,6 @@
 //! Lets the library's robot loop move a [`Body`] of the programs.
 
+use std::sync::Arc;
 use std::sync::mpsc::Sender;
 use std::time::{Duration, Instant};
 
@@ -7,7 +8,7 @@ use fleet_core::drive::{BodyCommand, BodyState, Notice, Outcome, Target};
 use fleet_core::health::{Level, Status};
 use fleet_core::resource::Grant;
 use fleet_core::settings::Parameters;
-use fleet_core::{Action, Place, Pose, Progress, Task, Time, UtcTime};
+use fleet_core::{Action, Place, Pose, Pricing, Progress, Task, Time, UtcTime};
 
 use super::{Body, Doing, MapCheck, PoseLog, Verdicts};
 
@@ -122,6 +123,10 @@ impl<B: Body> fleet_core::Body for Adapter<B> {
 
     fn outcome(&mut self, number: u64) -> Option<Outcome> {
         self.body.outcome(number)
+    }
+
+    fn pricing(&self) -> Option<Arc<dyn Pricing>> {
+        self.body.pricing()
     }
 
     /// The loop gets the verdict of all checks, whatever their source, so that it acts in the same step.

@@ -11,6 +11,7 @@ mod verdicts;
 mod way;
 
 use std::cell::Cell;
+use std::sync::Arc;
 use std::task::Waker;
 use std::time::{Duration, Instant};
 
@@ -18,7 +19,7 @@ use fleet_core::drive::{BodyCommand, BodyState, Notice, Outcome};
 use fleet_core::health::Status;
 use fleet_core::movement::Footprint;
 use fleet_core::settings::Parameters;
-use fleet_core::{Action, Place, Point, Pose, Progress, Stop, Task, TaskId};
+use fleet_core::{Action, Place, Point, Pose, Pricing, Progress, Stop, Task, TaskId};
 
 pub(crate) use adapter::{Adapter, Logged};
 pub(crate) use map_check::MapCheck;
@@ -132,6 +133,10 @@ pub trait Body: Send {
     }
     /// Tells the body in each step whether the robot's checks forbid all motion, also the steps that only hold its place.
     fn set_unsafe(&mut self, _is_unsafe: bool) {}
+    /// Returns what the robot adds to its bids. See [`fleet_core::Body::pricing`].
+    fn pricing(&self) -> Option<Arc<dyn Pricing>> {
+        None
+    }
     /// Returns the whole state of the body. See [`fleet_core::Body::read_state`]; begin with [`state_of`].
     fn read_state(&self) -> BodyState {
         state_of(self)

@@ -163,6 +163,17 @@ pub(crate) enum Command {
         #[arg(value_name = "TASK")]
         task: String,
     },
+    /// Say which robot would do each task of a file, and when it would end; submits nothing
+    ///
+    /// Each task counts by itself, beside the tasks that the robots have now.
+    Estimate {
+        /// The file, or - for the standard input
+        #[arg(value_name = "FILE", default_value = "-")]
+        file: PathBuf,
+        /// The format of the file; by default its content tells
+        #[arg(long, value_enum)]
+        format: Option<Format>,
+    },
     /// Show orchestrators, robots and how many tasks there are
     Status,
     /// Make a token for the live page from your certificate; asks nobody

@@ -11,7 +11,7 @@ type Group = (&'static str, &'static [&'static str]);
 /// The groups, in the order of the help.
 #[rustfmt::skip]
 const GROUPS: &[Group] = &[
-    ("Daily work", &["status", "list", "watch", "explain", "submit", "change", "cancel", "pause", "resume", "halt", "charge"]),
+    ("Daily work", &["status", "list", "watch", "explain", "estimate", "submit", "change", "cancel", "pause", "resume", "halt", "charge"]),
     ("When something is stuck", &["health", "resources", "traffic", "confirm-pose", "reopen", "clear", "unload"]),
     ("Change the fleet", &["settings", "drain", "retire", "rollout"]),
     ("Look back", &["report", "events", "replay"]),

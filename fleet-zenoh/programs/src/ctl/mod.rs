@@ -6,6 +6,7 @@ mod certs;
 mod change;
 mod deprecated;
 mod drain;
+mod estimate;
 mod events;
 mod halts;
 mod health;
@@ -132,6 +133,7 @@ fn obey(args: &CommandLine) -> Result<(), Failure> {
         }
         Command::ConfirmPose { robots, all } => confirm_pose(&asker()?, robots, *all, json),
         Command::Drain(drain) => drain::drain(&asker()?, drain, json),
+        Command::Estimate { file, format } => estimate::run(file, *format, args),
         Command::Events(command) => events::run(command, common, json),
         Command::Explain { task } => explain(&asker()?, task, json),
         Command::Halt(halt) => pause::halt(&asker()?, halt, json),

@@ -2,8 +2,8 @@
 
 use comfy_table::{Table, TableStyle};
 use fleet_site::protocol::{
-    Bid, Declined, Explanation, Label, Link, Received, RefusedTask, RobotState, RobotStatus, Status, Stop,
-    StrandedLoad, Task, TaskState, to_json,
+    Bid, Declined, Explanation, Label, Link, OwnTerm, Received, RefusedTask, RobotState, RobotStatus, Status,
+    Stop, StrandedLoad, Task, TaskState, to_json,
 };
 use serde::Serialize;
 use serde_json::Value;
@@ -276,6 +276,32 @@ fn link(link: &Link) -> String {
     }
 }
 
+/// What a bid is made of.
+pub(super) fn terms(bid: &Bid) -> String {
+    let mut terms = Vec::from_iter(
+        bid.terms
+            .iter()
+            .map(|(name, value)| format!("{name} {}", plain(value))),
+    );
+    terms.extend(bid.detour.map(|metres| format!("with a detour of {metres} m")));
+    terms.extend(bid.queue.map(|seconds| format!("with a queue of {seconds} s")));
+    terms.extend(bid.own.as_ref().map(own_term));
+    terms.join(", ")
+}
+
+fn own_term(own: &OwnTerm) -> String {
+    let short = |value: f64| (value * 100.0).round() / 100.0;
+    let parts = [
+        (own.cost > 0.0).then(|| format!("cost {}", short(own.cost))),
+        (own.time > 0.0).then(|| format!("{} s more", short(own.time))),
+        (own.slowness > 1.0).then(|| format!("drives {} times as long", short(own.slowness))),
+    ];
+    format!(
+        "with its own price ({})",
+        Vec::from_iter(parts.into_iter().flatten()).join("; ")
+    )
+}
+
 /// Why a robot has a task, or nobody.
 pub(super) fn explain(answer: &Explanation) {
     let state = &answer.state;
@@ -310,16 +336,10 @@ pub(super) fn explain(answer: &Explanation) {
             None => "there was no other price".to_owned(),
         };
         outln!("{} got it for {}; {rival}\n", award.robot, points(award.cost));
-        let row = |bid: &Bid| {
-            let mut terms: Vec<String> = bid
-                .terms
-                .iter()
-                .map(|(name, value)| format!("{name} {}", plain(value)))
-                .collect();
-            terms.extend(bid.detour.map(|metres| format!("with a detour of {metres} m")));
-            terms.extend(bid.queue.map(|seconds| format!("with a queue of {seconds} s")));
-            vec![bid.robot.clone(), points(bid.cost), terms.join(", ")]
-        };
+        if let Some(own) = award.own.as_ref().filter(|_| award.bids.is_empty()) {
+            outln!("it was planned {}", own_term(own));
+        }
+        let row = |bid: &Bid| vec![bid.robot.clone(), points(bid.cost), terms(bid)];
         let mut bids: Vec<&Bid> = award.bids.iter().collect();
         bids.sort_by(|a, b| a.cost.total_cmp(&b.cost));
         table(&["robot", "price", "made of"], bids.into_iter().map(row));

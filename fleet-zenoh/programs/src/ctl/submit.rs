@@ -10,7 +10,7 @@ use fleet_files::recurrence::Timestamp;
 use fleet_site::protocol::{self, Submitted, TASKS};
 use serde_json::Value;
 
-use super::args::{CommandLine, Submit};
+use super::args::{Command, CommandLine, Submit};
 use super::asker::Asker;
 use super::{Failure, show};
 use crate::names;
@@ -27,6 +27,19 @@ const PART: usize = crate::ask::QUESTION - 64;
 
 /// Reads and checks the whole file, and only then submits.
 pub(super) fn run(command: &Submit, args: &CommandLine) -> Result<(), Failure> {
+    let (tasks, places, calendar) = read_on_site(command, args)?;
+    if command.dry_run {
+        show(&tasks, &places, &calendar, args.json);
+        return Ok(());
+    }
+    submit(&Asker::open(args)?, tasks, &places, args.json)
+}
+
+/// The tasks of the file, their places as they are written, and the calendar of the site.
+pub(super) fn read_on_site(
+    command: &Submit,
+    args: &CommandLine,
+) -> Result<(Vec<Task>, Written, Calendar), Failure> {
     let (settings, mut places) = (Settings::read(&args.common)?, Written::default());
     match settings.open_map() {
         // Only the orchestrators know which of two readings their site has, and they check all places too.
@@ -40,11 +53,7 @@ pub(super) fn run(command: &Submit, args: &CommandLine) -> Result<(), Failure> {
     }
     let calendar = Calendar::today(settings.site.zone);
     let tasks = read(command, args, &settings.site.lists, &calendar, &mut places)?;
-    if command.dry_run {
-        show(&tasks, &places, &calendar, args.json);
-        return Ok(());
-    }
-    submit(&Asker::open(args)?, tasks, &places, args.json)
+    Ok((tasks, places, calendar))
 }
 
 /// The tasks of a file; all of them, or with `keep_going` the good ones. Says how the file was read, and which ids were made.
@@ -91,10 +100,11 @@ fn read(
     found.bad.iter().for_each(out::remark);
     if !found.bad.is_empty() && !submit.keep_going {
         let lines = if found.bad.len() == 1 { "line" } else { "lines" };
-        let message = format!(
-            "{} bad {lines}: nothing was submitted (--keep-going submits the others)",
-            found.bad.len()
-        );
+        let outcome = match args.verb {
+            Command::Estimate { .. } => "nothing was asked",
+            _ => "nothing was submitted (--keep-going submits the others)",
+        };
+        let message = format!("{} bad {lines}: {outcome}", found.bad.len());
         return Err(Failure::Input(message));
     }
     if found.good.is_empty() {

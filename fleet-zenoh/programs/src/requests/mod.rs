@@ -8,6 +8,7 @@ mod change;
 mod charge;
 mod checks;
 mod context;
+mod estimate;
 mod halts;
 mod history;
 mod ids;
@@ -34,7 +35,7 @@ use std::thread::{self, JoinHandle};
 
 use fleet_core::{Event, UtcTime, Waiting};
 use fleet_maps::SiteMap;
-use fleet_site::protocol::{Explain, List, StopResult, Verb};
+use fleet_site::protocol::{Explain, GetEstimate, List, StopResult, Verb};
 use fleet_site::traffic::SiteRules;
 use fleet_zenoh::{Handle, Turn};
 use serde_json::Value;
@@ -50,6 +51,7 @@ pub use audit::Scribe;
 use audit::reply;
 pub use context::Identity;
 use context::{Context, busy, parse, read};
+use estimate::OpenEstimates;
 use news::Publishers;
 use open::{LOOK, OpenQueries};
 use views::Auctions;
@@ -144,6 +146,7 @@ struct Worker {
     lost: Arc<AtomicU64>,
     questions: Arc<AtomicUsize>,
     open: OpenQueries,
+    estimates: OpenEstimates,
     auctions: Auctions,
     news: Publishers,
     /// A command is repeated until it is stored, but the audit has it once.
@@ -259,6 +262,7 @@ impl Opening {
             lost: self.inbox.lost,
             questions: self.inbox.questions,
             open: OpenQueries::default(),
+            estimates: OpenEstimates::default(),
             auctions: Auctions::default(),
             news,
             last_rollout_command: None,
@@ -308,6 +312,7 @@ impl Worker {
                 Err(RecvTimeoutError::Disconnected) => return,
             }
             self.open.look(&self.context);
+            self.estimates.look(&self.context);
             self.news.publish_robots(&self.context);
         }
     }
@@ -342,6 +347,9 @@ impl Worker {
                     &context.health,
                 )?,
             ),
+            Verb::Estimate => self
+                .estimates
+                .begin(context, query, GetEstimate::read(&json()?)?)?,
             Verb::Traffic => reply(query, &traffic::show(context)?),
             Verb::Rollout => reply(query, &rollout::status(context)?),
             Verb::Update => {

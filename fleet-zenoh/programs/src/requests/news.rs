@@ -32,6 +32,7 @@ pub(super) fn is_news(event: &Event) -> bool {
             | Event::RobotLost(_)
             | Event::Awarded(_)
             | Event::Holdups { .. }
+            | Event::OwnPrices { .. }
             | Event::Unsold { .. }
             | Event::Task { .. }
     )

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use fleet_core::ledger::TaskRecord;
 use fleet_core::output::Awarded;
-use fleet_core::{Condition, Decline, Event, Holdup, RobotId, TaskId, UtcTime, Waiting};
+use fleet_core::{Condition, Decline, Event, Holdup, OwnTerm, RobotId, TaskId, UtcTime, Waiting};
 use fleet_site::protocol::{
     Award, Declined, Explain, Explanation, GetStatus, List, Moment, Status, StopResult, StrandedLoad, TASKS,
     TaskPage, TaskState, to_json,
@@ -30,6 +30,7 @@ pub(super) struct Auctions(BTreeMap<TaskId, Auction>);
 struct Auction {
     award: Option<Awarded>,
     holdups: Vec<(RobotId, Holdup)>,
+    prices: Vec<(RobotId, OwnTerm)>,
     declined: Vec<(RobotId, Decline)>,
 }
 
@@ -43,6 +44,7 @@ impl Auctions {
                 };
             }
             Event::Holdups { task, robots } => self.entry(*task).holdups.clone_from(robots),
+            Event::OwnPrices { task, robots, .. } => self.entry(*task).prices.clone_from(robots),
             Event::Unsold { task, declined, .. } => self.entry(*task).declined.clone_from(declined),
             _ => {}
         }
@@ -168,10 +170,13 @@ pub(super) fn explain(
     if let Some(Auction {
         award,
         holdups,
+        prices,
         declined,
     }) = auctions.0.get(&task)
     {
-        answer.award = award.as_ref().map(|award| Award::of(award).with_holdups(holdups));
+        answer.award = award
+            .as_ref()
+            .map(|award| Award::of(award).with_holdups(holdups).with_own_prices(prices));
         answer.unsold = (!declined.is_empty()).then(|| declined.iter().map(Declined::of).collect());
     }
     Ok(answer)

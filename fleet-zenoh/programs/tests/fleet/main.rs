@@ -38,6 +38,7 @@ mod place;
 mod places;
 #[path = "../../../tests/shared/ports.rs"]
 mod ports;
+mod prices;
 mod processes;
 mod python;
 #[cfg(target_os = "linux")]

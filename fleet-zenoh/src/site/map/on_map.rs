@@ -1,11 +1,12 @@
 //! Between the fleet's plane, in which all levels lie side by side, and the coordinates of a body's own level.
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use fleet_core::drive::{BodyCommand, BodyState, Notice, Outcome, Target};
 use fleet_core::health::Status;
 use fleet_core::settings::Parameters;
-use fleet_core::{Body, Place, Pose, Progress, Task, Time};
+use fleet_core::{Body, Place, Pose, Pricing, Progress, Task, Time};
 use fleet_site::settings::RobotTable;
 use tracing::warn;
 
@@ -19,6 +20,8 @@ pub(crate) struct OnMap<B> {
     map: RobotMap,
     /// Its sizes override those of the body.
     table: RobotTable,
+    /// Those of the table. They count while the body states none.
+    prices: Option<Arc<dyn Pricing>>,
     /// Whether the body was last sent to a level that it cannot reach.
     refused: bool,
     checked: Option<Time>,
@@ -31,6 +34,8 @@ impl<B: Body> OnMap<B> {
         OnMap {
             body,
             map,
+            // They were checked when the robot was made from the table.
+            prices: table.price_list().ok().flatten().map(|list| Arc::new(list) as _),
             table,
             refused: false,
             checked: None,
@@ -151,6 +156,10 @@ impl<B: Body> Body for OnMap<B> {
 
     fn health(&mut self) -> Vec<Status> {
         self.body.health()
+    }
+
+    fn pricing(&self) -> Option<Arc<dyn Pricing>> {
+        self.body.pricing().or_else(|| self.prices.clone())
     }
 
     fn result(&mut self) -> Option<String> {

@@ -7,12 +7,14 @@ pub mod check;
 mod commands;
 mod frame;
 mod listener;
+mod prices;
 mod protocol;
 mod size;
 mod steering;
 
 use std::collections::BTreeMap;
 use std::process::ExitCode;
+use std::sync::Arc;
 use std::task::Waker;
 use std::time::{Duration, Instant};
 use std::{fs, mem};
@@ -22,7 +24,7 @@ use fleet_core::health::{Level, Status};
 use fleet_core::movement::Footprint;
 use fleet_core::resource::Grant;
 use fleet_core::settings::Parameters;
-use fleet_core::{Load, Place, Point, Pose, Progress, Robot, Stop, Task, TaskId};
+use fleet_core::{Load, Place, Point, Pose, PriceList, Pricing, Progress, Robot, Stop, Task, TaskId};
 use fleet_site::protocol::to_json;
 use tracing::{info, warn};
 
@@ -56,6 +58,8 @@ pub struct Socket {
     /// That of the latest connection.
     hello: Option<Hello>,
     size: StatedSize,
+    /// The latest that the body has stated in this connection.
+    prices: Option<Arc<PriceList>>,
     /// That of the latest state line. A body that is gone has not been stood up.
     mode: Mode,
     localisations: u64,
@@ -145,6 +149,7 @@ impl Socket {
             listener,
             hello: None,
             size: StatedSize::new(),
+            prices: None,
             mode: Mode::Automatic,
             localisations: 0,
             end: None,
@@ -191,6 +196,9 @@ impl Socket {
                     self.readings
                         .extend(state.health.take().into_iter().flatten().filter_map(status));
                     self.size.follow(&state);
+                    if let Some(prices) = state.prices.take() {
+                        self.prices = Some(Arc::new(prices.list()));
+                    }
                     self.mode = state.mode();
                     self.localisations += u64::from(state.localised == Some(true));
                     (link.heard, link.state) = (at, Some(state));
@@ -227,7 +235,7 @@ impl Socket {
             return self.warn_of(&bad);
         }
         self.disconnect();
-        self.hello = Some(hello);
+        (self.hello, self.prices) = (Some(hello), None);
         self.size.greeted(hello);
         self.link = Some(Link {
             number,
@@ -444,6 +452,10 @@ impl Body for Socket {
 
     fn footprint(&self) -> Footprint {
         self.size.footprint()
+    }
+
+    fn pricing(&self) -> Option<Arc<dyn Pricing>> {
+        Some(self.prices.clone()?)
     }
 
     fn set_leeway(&mut self, metres: f64) {

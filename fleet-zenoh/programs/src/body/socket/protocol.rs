@@ -13,6 +13,8 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
+use super::prices::Prices;
+
 pub(super) const VERSION: u64 = 1;
 /// The most bytes of a line from a body.
 pub(super) const LONGEST: usize = 64 << 10;
@@ -116,6 +118,8 @@ pub(super) struct State {
     /// The readings of the body's own checks.
     #[schemars(length(max = 64))]
     pub(super) health: Option<Vec<Reading>>,
+    /// What the robot adds to its bids from now on.
+    pub(super) prices: Option<Box<Prices>>,
 }
 
 /// The result of one check of the body.

@@ -456,3 +456,23 @@ fn a_low_body_docks_charges_and_undocks() {
     body.does("undock");
     body.gets("drive");
 }
+
+#[test]
+fn the_prices_of_a_body_hold_until_it_states_others() {
+    let (fleet, _socket, _robot, mut body) = site("body-prices", "", true);
+    body.state["prices"] = json!({"actions": {"pick": {"decline": "the arm is hot"}}});
+    body.tell();
+    body.state.as_object_mut().unwrap().remove("prices");
+    body.tell();
+    let answer = || crate::prices::estimate(&fleet, &delivery(), 1);
+    until("the robot declines", || {
+        body.tell();
+        answer().to_string().contains("the arm is hot").then_some(())
+    });
+    submit(&fleet, &delivery());
+    until_said(&fleet, &["explain", "WMS-2026-12-27-000001"], "the arm is hot");
+
+    body.state["prices"] = json!({"slowness": -3, "cost": 1e300, "actions": {"No Action": {"time": 1}}});
+    assert_eq!(body.gets("drive")["x"], 2.0);
+    assert_eq!(answer()["bids"][0]["own"]["cost"], 1e6);
+}
