@@ -141,7 +141,8 @@ fn a_pool_keeps_up_only_with_a_target() {
 
 #[test]
 fn too_few_chargers_are_named_and_enough_are_found() {
-    let robot = "count = 4\ncharging_time = 150\nbattery = { capacity = 10, level = 0.4, per_metre = 1 }";
+    // A step out of a charger's place takes much of this battery, and only the reserve covers it.
+    let robot = "count = 4\ncharging_time = 110\nbattery = { capacity = 10, level = 0.4, reserve = 0.3, per_metre = 1 }";
     let sweep = |chargers: &str, flags: &str| {
         let keys = format!("pool = 8\nduration = 1500\nchargers = [{chargers}]");
         json(
@@ -313,7 +314,7 @@ fn the_store_of_the_manual_needs_what_the_page_says() {
     says(page, &fs::read_to_string(source.join("site.toml")).unwrap());
     let results = json(
         &folder,
-        "site.toml --tasks orders.csv --at-release --robots 5,6 --chargers 2,3 --seeds 1 --seed 1",
+        "site.toml --tasks orders.csv --at-release --robots 3,4 --chargers 2,3 --seeds 1 --seed 1",
     );
     says(page, results["verdict"]["text"].as_str().unwrap());
     assert_eq!(
