@@ -8,7 +8,6 @@ mod charge;
 mod reports;
 mod resume;
 
-use alloc::string::String;
 use alloc::vec::Vec;
 use core::time::Duration;
 
@@ -30,11 +29,10 @@ use crate::ids::{NodeId, TaskId};
 use crate::invalid::Invalid;
 use crate::ledger::{Claimant, Entry};
 use crate::message::{Activity, Forfeit, Heard, Message, News, Refusal};
-use crate::output::StopReason;
+use crate::output::{Event, StopReason};
 use crate::place::{Place, Pose};
 use crate::quorum::Quorum;
 use crate::record::Order;
-use crate::resource::Bookings;
 use crate::robot::Robot;
 use crate::schedule::{Job, Quote};
 use crate::sorted::SortedMap;
@@ -612,6 +610,51 @@ impl Work {
             self.forfeit(task, Forfeit::Battery, cx);
         }
     }
+
+    fn charge_if_low(&mut self, service: &Service, cx: &mut Context<'_>) {
+        let for_update = service.is_too_low_for_update(self.charge());
+        if self.charging.begin_if_low(&self.robot, for_update, cx) {
+            self.motion.forget_refuge();
+        }
+    }
+
+    /// The robot lacks the charge for a task. It charges as soon as it is idle.
+    pub(super) fn want_charge(&mut self, want: Want) {
+        self.charging.set_wanted(Some(want));
+    }
+
+    /// The robot leaves its charger to others, unless it needs the charge.
+    pub(super) fn give_way(&mut self, cx: &mut Context<'_>) {
+        if self.activity() == Activity::Idle {
+            self.charging.call_off();
+            cx.out.event(Event::LeaveCharger);
+        }
+    }
+
+    /// Whether charging keeps the robot from its tasks. A robot that charges until a release stops in time.
+    fn goes_on_charging(&mut self, service: &Service, cx: &mut Context<'_>) -> bool {
+        let for_update = service.is_too_low_for_update(self.charge());
+        self.charging.review_optional(self.charge(), for_update, cx);
+        if self.charging.is_top_up() && (!service.takes_tasks() || self.tasks.iter().any(Held::has_begun)) {
+            self.give_way(cx);
+        }
+        if self.charging.comes_first() && !self.charging.is_on() {
+            self.charge_if_low(service, cx);
+        } else if self.charging.is_on() && self.tasks.iter().any(|held| !held.has_begun()) {
+            self.replan(cx);
+            let next = self.plan.next_task().and_then(|task| self.tasks.get(task));
+            let may_go =
+                next.is_some_and(|held| !held.has_begun() && self.tasks.may_begin(held.id(), cx.now.time));
+            let is_critical = next.is_some_and(|held| self.priority_of(held.task()) == Priority::Critical);
+            if may_go && !self.plan.is_early() && !self.plan.schedule().strands(0.0, cx.travel) {
+                match is_critical && self.charging.may_leave(&self.robot).is_some() {
+                    true => self.charging.break_off(),
+                    false => self.charging.end(),
+                }
+            }
+        }
+        self.charging.is_on() || self.charging.comes_first()
+    }
 }
 
 /// What the robot expects of resources.
@@ -622,25 +665,5 @@ impl Work {
         if self.motion.set_turn(turn) {
             self.replan(cx);
         }
-    }
-
-    pub(super) fn plan_for_bookings(&mut self, bookings: &Bookings, cx: &Context<'_>) {
-        self.charging.keep_bookings(bookings, cx);
-    }
-
-    pub(super) fn plan_for_charger(&mut self, turn: Option<Time>, held: Option<Place>) {
-        self.charging.keep_request(turn, held);
-    }
-
-    pub(super) fn limit_wait_for_charger(&mut self, lacks_floor: bool, cx: &mut Context<'_>) {
-        self.charging.limit_wait(lacks_floor, &self.robot, cx);
-    }
-
-    pub(super) fn take_stale_charger_request(&mut self) -> bool {
-        self.charging.take_stale_request()
-    }
-
-    pub(super) fn choose_chargers(&mut self, cx: &mut Context<'_>) -> Option<Vec<String>> {
-        self.charging.choose_shared(&self.robot, cx)
     }
 }
