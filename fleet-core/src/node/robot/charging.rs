@@ -25,7 +25,7 @@ const LAPSE: u32 = 3;
 /// A robot that charges for a task takes this share of a battery more, for the time until it has the task.
 const MARGIN: f64 = 0.02;
 /// A charge that adds less than this is not worth the way, unless a task needs it.
-pub(super) const WORTHWHILE: f64 = 0.1;
+const WORTHWHILE: f64 = 0.1;
 /// The pause after a failed charge. It doubles this often with further failures.
 const FIRST_PAUSE: Duration = Duration::from_secs(2);
 const DOUBLINGS: u32 = 6;

@@ -1,6 +1,6 @@
 //! When a robot must charge although its battery is not low: for a task, or because waiting has used up what it planned with.
 
-use super::charging::{WORTHWHILE, Want};
+use super::charging::{Want, is_worthwhile};
 use super::service::Service;
 use super::work::Work;
 use crate::context::Context;
@@ -28,7 +28,7 @@ pub(super) fn charge_for(job: &Job, work: &mut Work, cx: &mut Context<'_>) -> bo
     trip.wait = UtcTime::from_micros(job.release).since(cx.now.utc).as_secs_f64();
     let want = match reach.lasts(here, &trip, cx.travel) {
         // Its tasks for later have the charge.
-        true => (work.charge() + WORTHWHILE < cx.config.charge_to.0).then(Want::default),
+        true => is_worthwhile(work.charge(), cx.config).then(Want::default),
         false => reach.refill(here, &trip, cx.travel).map(Want::of),
     };
     want.map(|want| work.want_charge(want)).is_some()
