@@ -142,8 +142,11 @@ impl Checks {
         };
         let margin = battery.joules() - reach.drive(metres);
         let is_charging = body.doing() == Doing::Charging;
-        // Only resources make a robot wait for a charger, or take a longer way there.
-        let queues = !config.resources.is_empty() && place.node.is_charging();
+        // Only resources and traffic make a robot wait for a charger, or take a longer way there.
+        let queues = match place.node.keeps_to_grants() {
+            true => place.node.seeks_charge(),
+            false => !config.resources.is_empty() && place.node.is_charging(),
+        };
         let stands = body.is_unsafe() || place.asleep.is_some() || place.node.is_halted();
         let is_kept = queues || stands || !place.node.takes_part();
         let before = self.accounts[k];

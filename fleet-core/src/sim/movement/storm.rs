@@ -15,6 +15,7 @@ use crate::place::{Place, Point, Pose};
 use crate::resource::{Change, Kind, Region, Resource};
 use crate::sim::attach::TICK;
 use crate::sim::draw::{Random, time};
+use crate::sim::energy;
 use crate::sim::happening::{Happening, Observer};
 use crate::sim::invariants::{Invariants, Violation};
 use crate::sim::network::{Faults, Topology};
@@ -234,12 +235,13 @@ impl FloorStorm {
         drawn
     }
 
-    /// Runs the storm and the calm after it, and tells `observer` everything that happens. Checks T1 to T4, and the
+    /// Runs the storm and the calm after it, and tells `observer` everything that happens. Checks T1 to T4, B4, and the
     /// promises of safety for tasks. Stops when one is broken.
     pub fn run(&self, observer: &mut dyn Observer) -> Verdict {
         let mut watch = Watch {
             invariants: Invariants::of(&self.storm.config, &self.storm.robots, Time::NEVER),
             checks: Checks::new(self.rules.body_radius(), self.storm.calm()),
+            energy: energy::Checks::default(),
             coverage: Coverage::default(),
             observer,
         };
@@ -254,7 +256,12 @@ impl FloorStorm {
         }
         let (broken, over) =
             match Sim::new(self.storm.setup()).and_then(|sim| sim.with_movement(self.rules.clone())) {
-                Ok(mut sim) => (self.go(&mut sim, &mut watch).err(), sim.now()),
+                Ok(mut sim) => {
+                    let broken = self.go(&mut sim, &mut watch).err();
+                    let covered = watch.energy.coverage(&sim);
+                    covered.for_each(|name| watch.coverage.count(name, 1));
+                    (broken, sim.now())
+                }
                 Err(error) => (Some(("setup", error.to_string())), Time::ZERO),
             };
         let Watch {
@@ -346,6 +353,10 @@ impl FloorStorm {
             }
             if let Some(broken) = watch.checks.look(sim) {
                 return Err(broken);
+            }
+            watch.energy.look(sim);
+            if let Some(broken) = watch.energy.violation.take() {
+                return Err((broken.promise, broken.what));
             }
             sim.revive_witnesses(watch);
             let is_sound = !matches!(self.rules.defect, Some(Defect::Nonsense(_)));
@@ -441,6 +452,7 @@ fn resources(chargers: &mut Vec<Place>, roadmap: &Roadmap, random: &mut Random) 
 struct Watch<'a> {
     invariants: Invariants,
     checks: Checks,
+    energy: energy::Checks,
     coverage: Coverage,
     observer: &'a mut dyn Observer,
 }
