@@ -7,7 +7,7 @@ use crate::output::Outbox;
 use crate::standing::Standing;
 use crate::task::Task;
 use crate::time::{Time, UtcTime};
-use crate::travel::Travel;
+use crate::travel::HeldUp;
 use crate::urgency::PriorityScheme;
 
 /// One moment, on this node's clock and on the calendar.
@@ -80,11 +80,19 @@ pub(crate) struct Context<'a> {
     pub(crate) config: &'a Config,
     pub(crate) scheme: &'a dyn PriorityScheme,
     pub(crate) allocator: Option<&'a dyn CustomAllocator>,
-    pub(crate) travel: &'a mut dyn Travel,
+    pub(crate) travel: HeldUp<'a>,
     pub(crate) out: &'a mut Outbox,
 }
 
 impl Context<'_> {
+    /// Acts as if nothing held robots up.
+    pub(crate) fn without_holdups<R>(&mut self, act: impl FnOnce(&mut Self) -> R) -> R {
+        let holdups = self.travel.replace(None);
+        let result = act(self);
+        self.travel.replace(holdups);
+        result
+    }
+
     /// How a task stands for all who choose for themselves: as when it was submitted, so that all come to the same.
     pub(crate) fn standing(&self, task: &Task, submitted: UtcTime) -> Standing {
         self.scheme.standing(task, submitted, submitted)

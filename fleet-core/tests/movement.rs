@@ -10,6 +10,7 @@ mod nodes;
 mod passages;
 mod queues;
 mod room;
+mod spreading;
 mod stations;
 mod storms;
 mod zones;

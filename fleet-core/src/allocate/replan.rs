@@ -10,6 +10,7 @@ mod passing;
 mod room;
 mod seats;
 mod snapshot;
+mod stations;
 mod team;
 
 use alloc::vec::Vec;

@@ -1,5 +1,6 @@
 //! The search for a better plan, as a request that another thread or machine can answer.
 
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::fmt;
 
@@ -8,16 +9,19 @@ use serde::{Deserialize, Serialize};
 
 use super::replan::{Effort, Routes, Snapshot};
 use super::search::{Budget, Rounds};
+use crate::holdup::Holdups;
 use crate::ids::RobotId;
 use crate::invalid::{Invalid, Problem};
 use crate::pricing::valid_slowness;
 use crate::sorted::SortedSet;
-use crate::travel::Travel;
+use crate::travel::{HeldUp, Travel};
 
 /// The first byte of an encoded request or reply.
 const FORMAT: u8 = 1;
 /// That of a request in which robots have own prices. The slowness of each robot and the prices of each task follow it.
 const WITH_PRICES: u8 = 2;
+/// That of a request while the floor holds robots up. The holdups follow the prices.
+const WITH_HOLDUPS: u8 = 3;
 /// A scheduler renews no leases, so it can search this many times as long as a coordinator.
 const EXTRA_EFFORT: u64 = 4;
 
@@ -31,6 +35,8 @@ pub struct PlanRequest {
     /// The robots around which the plan has changed.
     pub(crate) unsearched: SortedSet<RobotId>,
     pub(crate) effort: Effort,
+    #[serde(skip)]
+    pub(crate) holdups: Option<Arc<Holdups>>,
 }
 
 /// A scheduler's answer to a [`PlanRequest`], for [`Node::handle_plan`](crate::Node::handle_plan).
@@ -50,6 +56,7 @@ impl PlanRequest {
     /// that are left.
     pub fn solve<T: Travel + ?Sized>(self, budget: &mut dyn Budget, travel: &mut T) -> PlanReply {
         let (now, mut unsearched) = (self.snapshot.now, self.unsearched);
+        let travel = &mut HeldUp::new(travel, self.holdups);
         let mut plan = self.snapshot.into_plan(travel);
         plan.replan(now, &mut Rounds(0), travel);
         let effort = Effort {
@@ -77,9 +84,12 @@ impl PlanRequest {
     pub fn encode(&self) -> Vec<u8> {
         let slowness = Vec::from_iter(self.snapshot.robots.iter().map(|one| one.slowness));
         let prices = Vec::from_iter(self.snapshot.tasks.iter().map(|one| one.prices.clone()));
-        match slowness.iter().all(Option::is_none) && prices.iter().all(Option::is_none) {
-            true => encode(FORMAT, self),
-            false => encode(WITH_PRICES, &(self, slowness, prices)),
+        if self.holdups.is_some() {
+            encode(WITH_HOLDUPS, &(self, slowness, prices, &self.holdups))
+        } else if slowness.iter().any(Option::is_some) || prices.iter().any(Option::is_some) {
+            encode(WITH_PRICES, &(self, slowness, prices))
+        } else {
+            encode(FORMAT, self)
         }
     }
 
@@ -89,6 +99,10 @@ impl PlanRequest {
     /// If the bytes are damaged, or have another version of the format.
     pub fn decode(bytes: &[u8]) -> Result<Self, Invalid> {
         let (mut request, slowness, prices): (Self, Vec<Option<f64>>, Vec<_>) = match bytes {
+            [WITH_HOLDUPS, ..] => {
+                let (request, slowness, prices, holdups) = decode("request", WITH_HOLDUPS, bytes)?;
+                (PlanRequest { holdups, ..request }, slowness, prices)
+            }
             [WITH_PRICES, ..] => decode("request", WITH_PRICES, bytes)?,
             _ => (decode("request", FORMAT, bytes)?, Vec::new(), Vec::new()),
         };
@@ -142,4 +156,70 @@ fn decode<T: DeserializeOwned>(what: &str, format: u8, bytes: &[u8]) -> Result<T
         _ => "has an unknown format: run the same release as coordinator and scheduler",
     };
     Err(Invalid::new(what, Problem::Other(problem)))
+}
+
+#[cfg(test)]
+mod tests {
+    use alloc::vec;
+
+    use super::*;
+    use crate::allocate::{RobotInPlan, TaskInPlan};
+    use crate::holdup::WayTable;
+    use crate::sorted::SortedMap;
+    use crate::urgency::{PriorityScheme, Scheme};
+    use crate::{Euclidean, Objective, Place, Robot, RobotSpec, Stop, Task, TaskId, TaskSpec, UtcTime};
+
+    /// Returns the robot that a scheduler gives a task to, if the way of the near one is this many metres longer.
+    fn planned(metres: u16) -> u128 {
+        let (now, [near, stop, far]) = (UtcTime::default(), [0.0, 5.0, 20.0].map(|x| Place::at(x, 0.0)));
+        let in_plan = |(id, place)| RobotInPlan {
+            robot: Robot::new(RobotSpec::new(RobotId::from_u128(id), place)).unwrap(),
+            free: (place, now),
+            waits_for_team: false,
+            room: 2,
+            docks: Vec::new(),
+            slowness: None,
+        };
+        let task = Task::new(TaskSpec::new(TaskId::from_u128(1), vec![Stop::at(stop)])).unwrap();
+        let one = TaskInPlan {
+            standing: Scheme::FixedClasses.standing(&task, now, now),
+            task: Arc::new(task),
+            bound: false,
+            holder: None,
+            barred: SortedSet::new(),
+            prices: None,
+        };
+        let ways = WayTable {
+            stops: vec![stop],
+            rows: vec![(near, vec![metres]), (far, vec![])],
+        };
+        let sent = PlanRequest {
+            number: 1,
+            snapshot: Snapshot {
+                now,
+                objective: Objective::minisum(),
+                group: 10,
+                robots: [(1, near), (2, far)].map(in_plan).into(),
+                tasks: vec![one],
+                routes: Vec::new(),
+            },
+            unsearched: [RobotId::from_u128(1)].into_iter().collect(),
+            effort: Effort {
+                rounds: 10,
+                new: 1,
+                is_draft: true,
+                times: 1,
+            },
+            holdups: Holdups::new(Arc::new(ways), SortedMap::new()),
+        };
+        let received = PlanRequest::decode(&sent.encode()).unwrap();
+        let routes = received.solve(&mut Rounds(1), &mut Euclidean).routes;
+        let (robot, _) = routes.iter().find(|(_, tasks)| !tasks.is_empty()).unwrap();
+        robot.uuid().as_u128()
+    }
+
+    #[test]
+    fn a_scheduler_plans_with_the_holdups() {
+        assert_eq!([planned(9), planned(11)], [1, 2]);
+    }
 }

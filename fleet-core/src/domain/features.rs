@@ -34,6 +34,8 @@ impl Features {
     pub(crate) const PRICES: Features = Features(1 << 11);
     /// An idle robot charges when the leader invites it, and gives way.
     pub(crate) const TOP_UP: Features = Features(1 << 12);
+    /// A robot takes briefings with a table of what holds it up on its ways.
+    pub(crate) const HOLDUPS: Features = Features(1 << 13);
     /// Those of this build.
     pub(crate) const OWN: Features = Self::COMMITMENTS
         .and(Self::PRESENCE)
@@ -47,7 +49,8 @@ impl Features {
         .and(Self::CHARGER_ACCESS)
         .and(Self::LANE_LIMITS)
         .and(Self::PRICES)
-        .and(Self::TOP_UP);
+        .and(Self::TOP_UP)
+        .and(Self::HOLDUPS);
 
     pub(crate) const fn and(self, other: Features) -> Features {
         Features(self.0 | other.0)

@@ -3,11 +3,15 @@
 //!
 //! A briefing grants nothing. The leader repeats it while there is anything to say, and a robot forgets one that is old.
 
+use alloc::sync::Arc;
 use alloc::vec::Vec;
+use core::mem::take;
+use core::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-use crate::holdup::Holdups;
+use crate::features::Features;
+use crate::holdup::{Holdups, WayTable};
 use crate::ids::TaskId;
 use crate::place::Place;
 use crate::sorted::{SortedMap, SortedSet};
@@ -17,6 +21,8 @@ use crate::time::Time;
 
 /// The kind of the frames.
 pub(crate) const KIND: u8 = 77;
+/// The leader measures the waits on the ways anew after this time, and sends their table at least as often.
+pub(crate) const WAYS_PERIOD: Duration = Duration::from_secs(60);
 
 /// New variants come last, because the number of a variant is part of the wire format.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -25,6 +31,8 @@ pub(crate) enum BriefingMessage {
     Briefing(u32, Time, Briefing),
     /// The same, for a robot that cannot reach some chargers.
     WithChargers(u32, Time, Briefing, CutOffChargers),
+    /// The same, while the floor holds robots up.
+    WithHoldups(u32, Time, Briefing, CutOffChargers, HoldupNews),
 }
 
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
@@ -37,10 +45,27 @@ pub(crate) struct Briefing {
     /// The tasks that the robot leaves to others, because it did not get on with them, or does not fit their way.
     pub(crate) handed_on: SortedSet<TaskId>,
     pub(crate) inherited: SortedMap<TaskId, Inherited>,
-    pub(crate) holdups: Holdups,
+    pub(crate) unused: EarlierHoldups,
     /// The encoding of a briefing is frozen, so these travel beside it.
     #[serde(skip)]
     pub(crate) chargers: CutOffChargers,
+    #[serde(skip)]
+    pub(crate) holdups: HoldupNews,
+}
+
+/// The detours and queues that leaders of earlier builds send. They only keep their place in the encoding.
+#[derive(Clone, Default, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+pub(crate) struct EarlierHoldups(
+    SortedMap<Place, u16>,
+    SortedMap<(Place, Place), u16>,
+    SortedMap<Place, u16>,
+);
+
+/// The parts of [`Holdups`]. The table of ways is large, so most briefings leave it out.
+#[derive(Clone, Default, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+pub(crate) struct HoldupNews {
+    pub(crate) queues: SortedMap<Place, u16>,
+    pub(crate) ways: Option<Arc<WayTable>>,
 }
 
 /// The chargers to which traffic control has no way for one robot.
@@ -67,21 +92,38 @@ pub(crate) struct Access {
 }
 
 impl BriefingMessage {
-    pub(crate) fn new((boot, sent): (u32, Time), mut briefing: Briefing, knows_chargers: bool) -> Self {
-        let chargers = core::mem::take(&mut briefing.chargers);
-        match knows_chargers && !chargers.0.is_empty() {
-            true => Self::WithChargers(boot, sent, briefing, chargers),
-            false => Self::Briefing(boot, sent, briefing),
+    /// For a robot that `knows` some features.
+    pub(crate) fn new(
+        (boot, sent): (u32, Time),
+        mut briefing: Briefing,
+        knows: impl Fn(Features) -> bool,
+    ) -> Self {
+        let (chargers, holdups) = (take(&mut briefing.chargers), take(&mut briefing.holdups));
+        if knows(Features::HOLDUPS) && holdups != HoldupNews::default() {
+            Self::WithHoldups(boot, sent, briefing, chargers, holdups)
+        } else if knows(Features::CHARGER_ACCESS) && !chargers.0.is_empty() {
+            Self::WithChargers(boot, sent, briefing, chargers)
+        } else {
+            Self::Briefing(boot, sent, briefing)
         }
     }
 
     pub(crate) fn into_briefing(self) -> ((u32, Time), Briefing) {
-        match self {
-            Self::Briefing(boot, sent, briefing) => ((boot, sent), briefing),
-            Self::WithChargers(boot, sent, briefing, chargers) => {
-                ((boot, sent), Briefing { chargers, ..briefing })
-            }
-        }
+        let (stamp, briefing, chargers, holdups) = match self {
+            Self::Briefing(boot, sent, it) => ((boot, sent), it, Default::default(), Default::default()),
+            Self::WithChargers(boot, sent, it, chargers) => ((boot, sent), it, chargers, Default::default()),
+            Self::WithHoldups(boot, sent, it, chargers, holdups) => ((boot, sent), it, chargers, holdups),
+        };
+        let unused = EarlierHoldups::default();
+        (
+            stamp,
+            Briefing {
+                unused,
+                chargers,
+                holdups,
+                ..briefing
+            },
+        )
     }
 }
 
@@ -106,7 +148,8 @@ impl Briefing {
     pub(crate) fn is_valid(&self) -> bool {
         let Access { places, ways, .. } = &self.access;
         places.len().max(self.inherited.len()).max(self.handed_on.len()) <= Self::MOST
-            && self.holdups.len() <= Holdups::MOST
+            && self.holdups.queues.len() <= Holdups::MOST
+            && self.holdups.ways.as_deref().is_none_or(WayTable::is_valid)
             && self.chargers.0.len() <= Self::MOST
             && ways.len() <= Access::PARTS
             && ways.is_sorted_by(|one, next| one.0 < next.0)
@@ -173,10 +216,12 @@ mod tests {
             handed_on: SortedSet::new(),
             chargers: CutOffChargers::default(),
             inherited: [(TaskId::from_u128(9), inherited)].into_iter().collect(),
-            holdups: Holdups {
-                queues: [(Place::at(2.0, 0.0), 30)].into_iter().collect(),
-                ..Holdups::default()
-            },
+            unused: EarlierHoldups(
+                SortedMap::new(),
+                SortedMap::new(),
+                [(Place::at(2.0, 0.0), 30)].into_iter().collect(),
+            ),
+            holdups: HoldupNews::default(),
         }
     }
 
@@ -191,11 +236,28 @@ mod tests {
         assert_eq!(wire::encode_extension(KIND, &message), expected);
     }
 
+    fn encode(briefing: Briefing, knows: bool) -> Vec<u8> {
+        wire::encode_extension(KIND, &BriefingMessage::new((4, Time::ZERO), briefing, |_| knows))
+    }
+
+    #[test]
+    fn holdups_follow_the_chargers_for_robots_that_know_them() {
+        let (mut held_up, first, stop) = (briefing(), encode(briefing(), true), Place::at(0.0, 0.0));
+        held_up.holdups.queues.insert(stop, 5);
+        held_up.holdups.ways = Some(Arc::new(WayTable {
+            stops: alloc::vec![stop],
+            rows: alloc::vec![(stop, alloc::vec![7])],
+        }));
+        assert_eq!(encode(held_up.clone(), false), first);
+        let holdups = [&[1][..], &[0; 17], &[5, 1, 1], &[0; 17], &[1], &[0; 17], &[1, 7]].concat();
+        assert_eq!(
+            encode(held_up, true),
+            [&[1, 77, 2], &first[3..], &[0], &holdups].concat()
+        );
+    }
+
     #[test]
     fn chargers_follow_the_first_format_for_robots_that_know_them() {
-        let encode = |briefing, knows| {
-            wire::encode_extension(KIND, &BriefingMessage::new((4, Time::ZERO), briefing, knows))
-        };
         let (mut cut_off, first) = (briefing(), encode(briefing(), true));
         cut_off.chargers.0.insert(Place::at(0.0, 0.0));
         assert_eq!(encode(cut_off.clone(), false), first);

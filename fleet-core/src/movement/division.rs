@@ -1,10 +1,9 @@
 //! The parts into which closures, robots that will not move and one-way lanes divide a roadmap.
 
-use alloc::collections::{BinaryHeap, VecDeque};
+use alloc::collections::VecDeque;
 use alloc::sync::Arc;
 use alloc::vec;
 use alloc::vec::Vec;
-use core::cmp::Reverse;
 use core::hash::{Hash, Hasher};
 
 use petgraph::algo::kosaraju_scc;
@@ -196,19 +195,8 @@ impl Division {
         near.first().copied()
     }
 
-    /// For each vertex, the metres that the barred lanes add to its way to `goal`; 0 if it has no way. It takes two searches
-    /// of the roadmap.
-    pub(crate) fn detours_to(&self, goal: u32) -> Vec<u16> {
-        let roadmap = &self.rules().roadmap;
-        let around = centimetres_to(roadmap, goal, &self.barred);
-        let direct = centimetres_to(roadmap, goal, &SortedMap::new());
-        let detour = |(around, direct): (Option<u64>, Option<u64>)| {
-            let metres = around
-                .zip(direct)
-                .map_or(0, |(around, direct)| (around - direct + 50) / 100);
-            u16::try_from(metres).unwrap_or(u16::MAX)
-        };
-        around.into_iter().zip(direct).map(detour).collect()
+    pub(super) fn bars(&self, lane: u32) -> bool {
+        self.barred.contains_key(&lane)
     }
 
     /// Why no way leads from one part to another.
@@ -216,27 +204,6 @@ impl Division {
         let lane = self.bars[0][to as usize].or(self.bars[1][from as usize]);
         lane.map_or(Blockage::NoWay, |lane| self.barred[&lane].clone())
     }
-}
-
-/// For each vertex, the length of its shortest way to `goal` without the `barred` lanes.
-fn centimetres_to(roadmap: &Roadmap, goal: u32, barred: &SortedMap<u32, Blockage>) -> Vec<Option<u64>> {
-    let mut lengths = vec![None; roadmap.vertex_count()];
-    let mut queue = BinaryHeap::from([Reverse((0, goal))]);
-    while let Some(Reverse((length, vertex))) = queue.pop() {
-        if lengths[vertex as usize].is_some() {
-            continue;
-        }
-        lengths[vertex as usize] = Some(length);
-        let open = roadmap
-            .lanes_to(vertex)
-            .iter()
-            .filter(|lane| !barred.contains_key(lane));
-        let new = open
-            .map(|lane| roadmap.lane(*lane))
-            .filter(|lane| lengths[lane.from as usize].is_none());
-        queue.extend(new.map(|lane| Reverse((length + (lane.length * 100.0 + 0.5) as u64, lane.from))));
-    }
-    lengths
 }
 
 /// For each vertex, the barred lane that is nearest to `start` on a way from there, or on one back. A way takes such a lane

@@ -46,7 +46,7 @@ mod zones;
 pub(crate) use division::Division;
 pub(crate) use follower::{Follower, Path, Posture, Way};
 pub use footprint::Footprint;
-pub(crate) use leader::{Leader, Roster, Stay, Survey};
+pub(crate) use leader::{Added, Leader, Queues, Roster, Stay, Survey};
 pub(crate) use message::{BodyNews, Intent, KIND, Message, Obstruction, SpeedLimit, Trouble};
 pub use order::{Closure, FloorError, FloorOrder};
 pub(crate) use pace::Pace;

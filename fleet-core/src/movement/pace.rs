@@ -1,5 +1,5 @@
-//! How much longer trips take than their metres at full speed: through stops, turns and traffic. Robots plan and bid with
-//! this one factor.
+//! How much longer trips take than their metres at full speed: through stops, turns and making way. Robots plan and bid
+//! with this one factor. The metres include the [holdups](crate::holdup) that were expected, so no wait counts twice.
 
 use core::time::Duration;
 
@@ -23,7 +23,7 @@ pub(crate) struct Pace {
 }
 
 impl Pace {
-    /// A trip has `taken` this long. On an empty floor it would have taken the time `free`.
+    /// A trip has `taken` this long. At full speed its metres take the time `free`.
     pub(crate) fn note(&mut self, taken: Duration, free: Duration) {
         let add = |sum: &mut u64, span: Duration| {
             *sum = (*sum - *sum / FADING).saturating_add(span.as_millis() as u64)

@@ -21,11 +21,7 @@ impl Parts<'_> {
                 None => !self.is_introduced || robot.node() == self.id,
             };
             if knows(Features::BRIEFINGS) {
-                let message = BriefingMessage::new(
-                    (self.boot, cx.now.time),
-                    briefing,
-                    knows(Features::CHARGER_ACCESS),
-                );
+                let message = BriefingMessage::new((self.boot, cx.now.time), briefing, knows);
                 cx.out
                     .send_extension(Destination::Node(robot.node()), Class::Control, KIND, &message);
             }

@@ -8,7 +8,7 @@ use crate::ids::NodeId;
 use crate::message::{Between, Compare, Heartbeat, Message};
 use crate::stop_result::StopResult;
 use crate::time::Time;
-use crate::travel::Travel;
+use crate::travel::{HeldUp, Travel};
 use crate::urgency::PriorityScheme;
 
 impl Node {
@@ -35,12 +35,14 @@ impl Node {
         let (now, is_admitted) = (self.calendar.at(now), self.is_admitted());
         // A robot that is still joining sends no heartbeats, so the silence of the witnesses means nothing.
         let expects_answers = self.takes_part() || self.coordinator.is_some();
+        let measured = self.coordinator.as_ref().and_then(|it| it.holdups());
+        let holdups = measured.or_else(|| self.robot.as_ref()?.holdups()).cloned();
         let mut cx = Context {
             now,
             config: self.live_config.as_deref().unwrap_or(&self.config),
             scheme,
             allocator: self.allocator.as_ref().map(|custom| &*custom.0),
-            travel,
+            travel: HeldUp::new(travel, holdups),
             out: &mut self.out,
         };
         let mut parts = Parts {

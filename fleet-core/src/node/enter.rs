@@ -19,7 +19,7 @@ use crate::regime::Regime;
 use crate::strategy::{Coordinator, Distributed};
 use crate::time::Time;
 use crate::transport::Class;
-use crate::travel::Travel;
+use crate::travel::{HeldUp, Travel};
 
 /// This many heartbeats pass between two introductions of a witness that takes part.
 const SELDOM: u32 = 10;
@@ -438,7 +438,7 @@ impl Node {
                 config: &self.config,
                 scheme: &self.config.scheme,
                 allocator: None,
-                travel,
+                travel: HeldUp::new(travel, None),
                 out: &mut self.out,
             };
             robot.leave(&mut cx);

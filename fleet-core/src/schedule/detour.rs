@@ -108,7 +108,6 @@ impl Schedule {
         let urgency = self.visits.first().map(|visit| visit.urgency);
         let timeless = self.objective.makespan == 0.0
             && self.battery.is_none()
-            && self.holdups.is_none()
             && [&self.flow, &self.late].into_iter().all(Delays::is_nothing);
         let plain = |visit: &super::Visit| {
             Some(visit.urgency) == urgency && visit.finish.is_none_or(|finish| finish.deadline == NEVER)

@@ -150,9 +150,6 @@ impl Schedule {
             };
             insertion.terms = insertion.terms + self.price_of_recharge(end, travel);
         }
-        if self.holdups.is_some() {
-            insertion.terms = insertion.terms + self.price_of_holdup(job);
-        }
         Ok(insertion)
     }
 

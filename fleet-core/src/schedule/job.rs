@@ -154,6 +154,15 @@ impl Job {
         self.weight.0
     }
 
+    /// Asks `travel` anew for the ways between its stops.
+    pub(crate) fn remeasure(&mut self, travel: &mut dyn Travel) {
+        for k in 1..self.stops.len() {
+            let (from, stop) = (self.stops[k - 1].place, &mut self.stops[k]);
+            stop.leg = way(travel, from, stop.place).map_or(stop.leg, Into::into);
+        }
+        self.metres = self.stops.iter().map(|stop| stop.leg).sum();
+    }
+
     pub(crate) fn first(&self) -> Place {
         self.stops[0].place
     }

@@ -24,7 +24,6 @@
 mod delay;
 mod detour;
 mod first;
-mod holdups;
 mod insertion;
 pub(crate) mod job;
 mod own_price;
@@ -52,7 +51,6 @@ pub(crate) use recharge::Chargers;
 pub use room::Quote;
 use visit::Visit;
 
-use crate::holdup::Holdups;
 use crate::ids::RobotId;
 use crate::load::Load;
 use crate::objective::{Objective, Terms};
@@ -141,7 +139,6 @@ pub struct Schedule {
     chargers: Option<Arc<Chargers>>,
     /// The chargers of which the robot must reach one after its last task.
     docks: Option<Arc<[Place]>>,
-    holdups: Option<Arc<Holdups>>,
     objective: Objective,
     start: Start,
     visits: Vec<Visit>,
@@ -166,7 +163,6 @@ impl Schedule {
             battery: robot.battery().copied(),
             chargers: None,
             docks: None,
-            holdups: None,
             objective,
             start,
             visits: Vec::new(),
@@ -340,6 +336,16 @@ impl Schedule {
             self.retime();
         }
         true
+    }
+
+    /// Asks `travel` for all ways anew. One that it no longer has keeps its length.
+    pub(crate) fn remeasure(&mut self, travel: &mut dyn Travel) {
+        let mut from = self.start.place;
+        for visit in &mut self.visits {
+            visit.leg = way(travel, from, visit.place).map_or(visit.leg, OrderedFloat);
+            from = visit.place;
+        }
+        self.retime();
     }
 
     /// Sets the speed of the robot, in metres a second. Does nothing unless `speed` is finite and above zero.

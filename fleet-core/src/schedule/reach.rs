@@ -115,11 +115,7 @@ impl<'a> Reach<'a> {
             Some(self.need(dock, trip, travel)? + back)
         });
         while !good.is_empty() {
-            // The reserve is for the nearest charger, so that one always counts.
-            let is_in_reach = |(dock, _): &&(Place, f64)| {
-                way(travel, here, *dock)
-                    .is_some_and(|metres| metres <= nearest || self.drive(metres) <= self.battery.usable())
-            };
+            let is_in_reach = |(dock, _): &&(Place, f64)| self.gets_to((here, *dock), nearest, travel);
             let (docks, needs): (Vec<Place>, Vec<f64>) = good.iter().filter(is_in_reach).copied().unzip();
             if let Some(most) = needs.into_iter().max_by(f64::total_cmp) {
                 let level = (most + spare + self.reserve()) / BatterySpec::from(self.battery).capacity;
@@ -131,6 +127,17 @@ impl<'a> Reach<'a> {
             });
         }
         None
+    }
+
+    /// Whether the charge lasts from `here` to `dock`. The reserve is for the `nearest` metres to a charger, so those always count.
+    pub(crate) fn gets_to<T: Travel + ?Sized>(
+        &self,
+        (here, dock): (Place, Place),
+        nearest: f64,
+        travel: &mut T,
+    ) -> bool {
+        way(travel, here, dock)
+            .is_some_and(|metres| metres <= nearest || self.drive(metres) <= self.battery.usable())
     }
 
     /// The joules from `from` to the end of `trip`.

@@ -149,7 +149,6 @@ impl Schedule {
         if self.chargers.is_some() {
             terms = terms + self.price_of_recharge(trial.end(), travel);
         }
-        terms = terms + self.price_of_holdup(job);
         let begin = trial.visits().find(|visit| visit.key == job.key())?.begin;
         let end = trial.visits().filter(|visit| visit.key == job.key()).last()?.end;
         Some(Quote {

@@ -53,6 +53,10 @@ impl Lots {
         self.jobs[slot as usize] = job;
     }
 
+    pub(super) fn jobs_mut(&mut self) -> impl Iterator<Item = &mut Job> {
+        self.jobs.iter_mut().flatten()
+    }
+
     pub(super) fn slot(&self, task: TaskId) -> Option<u32> {
         self.place(task).ok().map(|place| self.slots[place].1)
     }

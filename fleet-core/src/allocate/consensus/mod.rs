@@ -230,6 +230,11 @@ impl Consensus {
         }
     }
 
+    /// Asks `travel` anew for the ways of all open tasks. Prices follow with the next [`rebase`](Self::rebase).
+    pub(crate) fn remeasure(&mut self, travel: &mut dyn Travel) {
+        self.lots.jobs_mut().for_each(|job| job.remeasure(travel));
+    }
+
     /// Sets how many tasks the robot bids for at most. This never exceeds the limit given to [`bidder`](Self::bidder).
     pub fn set_limit(&mut self, limit: usize) {
         if let Some(own) = &mut self.own {

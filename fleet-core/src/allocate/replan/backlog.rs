@@ -33,6 +33,8 @@ pub(super) struct Entry {
     pub(super) class: Class,
     /// The seconds from the first stop to the end, on straight ways. A map would need a search for each task.
     pub(super) seconds: f64,
+    /// The metres that holdups add to those ways.
+    pub(super) held_up: f64,
 }
 
 impl Entry {
@@ -70,7 +72,9 @@ pub(crate) struct Backlog {
     pub(super) full: usize,
     /// The mean speed of the robots, and the mean seconds of a task.
     pub(super) speed: f64,
-    pace: f64,
+    pub(super) pace: f64,
+    /// Under traffic control: the seconds in which one robot leaves a station, and the next takes its place.
+    pub(super) change: Option<f64>,
 }
 
 impl Backlog {
@@ -94,6 +98,7 @@ impl Backlog {
             depth,
             full: depth,
             speed,
+            change: None,
             // A task without any work still needs a drive.
             pace: (seconds.iter().sum::<f64>() / tasks.len().max(1) as f64)
                 .max(pace)
@@ -103,6 +108,7 @@ impl Backlog {
             class: backlog.class_of(&one.task, one.standing.urgency),
             one,
             seconds,
+            held_up: 0.0,
         };
         backlog.entries = tasks.into_iter().zip(seconds).map(entry).collect();
         backlog.entries.order_by_key(|entry| Reverse(entry.class));
@@ -115,6 +121,19 @@ impl Backlog {
         // While a robot does one task, this many arrive for each one that waits.
         let turnover = rate * self.robots * self.pace / self.entries.len().max(1) as f64;
         self.full = ((STALE / turnover) as usize).max(least).min(self.depth);
+    }
+
+    /// Whether full routes have no room for all tasks, if robots hold this many further ones.
+    pub(crate) fn exceeds_routes(&self, held: usize) -> bool {
+        (self.entries.len() + held) as f64 > self.robots * self.full as f64
+    }
+
+    /// Robots keep apart. To change places at a station takes this `way`, and a task is `held_up` by some metres.
+    pub(crate) fn mind_traffic(&mut self, way: f64, mut held_up: impl FnMut(&Task) -> f64) {
+        self.change = Some(way / self.speed);
+        for entry in &mut self.entries {
+            entry.held_up = held_up(&entry.one.task);
+        }
     }
 
     pub(super) fn class_of(&self, task: &Task, urgency: Urgency) -> Class {

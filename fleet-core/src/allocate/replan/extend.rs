@@ -10,6 +10,7 @@ use super::Replanner;
 use super::backlog::{Backlog, Class, Entry};
 use super::nearest::{Candidates, End, is_able};
 use super::snapshot::TaskInPlan;
+use super::stations::Stations;
 use crate::bid::Decline;
 use crate::ids::{RobotId, TaskId};
 use crate::place::Place;
@@ -70,6 +71,7 @@ impl Replanner {
         let (mut fillings, mut extension) =
             (vec![Filling::default(); self.seats.len()], Extension::default());
         let (mut open, mut has_rest): (Vec<usize>, _) = ((0..self.seats.len()).collect(), false);
+        let mut stations = Stations::of(self, backlog.change);
         for class in entries.chunk_by(|a, b| a.class == b.class) {
             open.retain(|seat| self.has_room(*seat, &mut fillings[*seat], class[0].class, backlog));
             let free = |seat: &usize| fillings[*seat].prefix.map_or(0.0, |(_, end)| end.free);
@@ -79,11 +81,22 @@ impl Replanner {
                 if from.is_some() {
                     candidates.add_demand(&ends_of(&fillings));
                 }
-                let mut takers = self.share_out(&mut candidates, open.clone(), &mut fillings, travel);
+                let mut takers = self.share_out(
+                    &mut candidates,
+                    open.clone(),
+                    &mut fillings,
+                    &mut stations,
+                    travel,
+                );
                 // Only the greatest class that is left: its tasks pass none that matters more.
                 if !has_rest && takers.len() < class.len() && fillings.iter().any(|filling| filling.is_full) {
                     has_rest = true;
-                    takers.extend(self.take_on_the_way(&mut candidates, &mut fillings, travel));
+                    takers.extend(self.take_on_the_way(
+                        &mut candidates,
+                        &mut fillings,
+                        &mut stations,
+                        travel,
+                    ));
                 }
                 extension.tasks += takers.len();
                 extension
@@ -129,6 +142,7 @@ impl Replanner {
         candidates: &mut Candidates<'_>,
         mut choosers: Vec<usize>,
         fillings: &mut [Filling],
+        stations: &mut Stations,
         travel: &mut T,
     ) -> Vec<usize> {
         let (mut choices, mut takers) = (BinaryHeap::new(), Vec::new());
@@ -140,9 +154,9 @@ impl Replanner {
                 let suits = |entry: &Entry| {
                     is_able(robot, &entry.one) && !filling.declined.contains(&entry.one.task.id())
                 };
-                let choice = filling
-                    .prefix
-                    .and_then(|(_, end)| candidates.best(end, &self.seats[seat].schedule, suits, travel));
+                let choice = filling.prefix.and_then(|(_, end)| {
+                    candidates.best(end, &self.seats[seat].schedule, stations, suits, travel)
+                });
                 // Robots at one depot all want the same task. If each chose again after each take, the work would grow
                 // with the square of the fleet. So one that has lost often goes first.
                 choices.extend(choice.map(|choice| Reverse((misses[seat] < MISSES, choice, seat))));
@@ -158,6 +172,7 @@ impl Replanner {
             };
             if misses[seat] == 0 && self.append(seat, entry, filling, travel) {
                 candidates.take(choice.task);
+                stations.book(&entry.one.task);
                 takers.push(seat);
             }
             choosers.extend(self.has_room(seat, filling, entry.class, backlog).then_some(seat));
@@ -165,11 +180,12 @@ impl Replanner {
         takers
     }
 
-    /// Puts tasks between those of full routes, where the detour is short. Returns the robot of each task.
+    /// Puts tasks between those of full routes, where the detour is short and nothing holds robots up. Returns the robot of each task.
     fn take_on_the_way<T: Travel + ?Sized>(
         &mut self,
         candidates: &mut Candidates<'_>,
         fillings: &mut [Filling],
+        stations: &mut Stations,
         travel: &mut T,
     ) -> Vec<usize> {
         let mut takers = Vec::new();
@@ -177,11 +193,17 @@ impl Replanner {
             let (seat, filling) = (&self.seats[number], &mut fillings[number]);
             let has_room =
                 filling.is_full && filling.lacks_charge.is_none() && seat.schedule.not_begun() < seat.room;
+            let (entry, end) = (
+                candidates.entries[task],
+                filling.prefix.map_or(0.0, |(_, end)| end.free),
+            );
             if has_room
                 && !candidates.is_taken(task)
-                && self.append(number, candidates.entries[task], filling, travel)
+                && entry.held_up + stations.overbooked(&entry.one.task, end) == 0.0
+                && self.append(number, entry, filling, travel)
             {
                 candidates.take(task);
+                stations.book(&entry.one.task);
                 takers.push(number);
             }
         }

@@ -7,6 +7,7 @@ use ordered_float::OrderedFloat;
 use super::backlog::{Backlog, Entry, straight};
 use super::demand;
 use super::snapshot::TaskInPlan;
+use super::stations::Stations;
 use crate::load::Load;
 use crate::place::{Place, Point};
 use crate::robot::Robot;
@@ -92,6 +93,7 @@ impl<'a> Candidates<'a> {
         &self,
         end: End,
         schedule: &Schedule,
+        stations: &Stations,
         suits: impl Fn(&Entry) -> bool,
         travel: &mut T,
     ) -> Option<Choice> {
@@ -120,7 +122,13 @@ impl<'a> Candidates<'a> {
             let longer = schedule
                 .own_price(prices)
                 .map_or(0.0, |price| price.time().as_secs_f64());
+            // The work of a task has to be done in any case, but its waits may be over when it is done later.
+            let queue = metre * speed * stations.overbooked(&entry.one.task, end.free + self.backlog.pace);
             let own = own + schedule.own_cost(prices) + (self.second + delay) * longer;
+            let own = own + metre * entry.held_up + queue;
+            if (scale * from.distance(to) + own, task) >= best {
+                continue;
+            }
             // A map searches from one place to all others. There are fewer of the one kind than of the other.
             let has_more_tasks = self.entries.len() as f64 > self.backlog.robots;
             travel.prepare(if has_more_tasks { end.place } else { entry.first() });
@@ -137,7 +145,8 @@ impl<'a> Candidates<'a> {
             let is_late = |deadline| begins + entry.seconds + longer > until(deadline);
             if (metre * metres + own, task) < best && !entry.one.task.deadline().is_some_and(is_late) {
                 best = (metre * metres + own, task);
-                let cost = (best.0 + (delay + self.backlog.objective.makespan) * begins).into();
+                // With its queue, the robot that is free last would seem the cheapest.
+                let cost = (best.0 - queue + (delay + self.backlog.objective.makespan) * begins).into();
                 choice = Some(Choice { cost, task });
             }
         }

@@ -32,6 +32,8 @@ const WORK: usize = 20_000;
 const GAIN: f64 = 1.5;
 /// The most seconds until a robot that waits looks for a way again.
 const REVIEW: f64 = 16.0;
+/// A robot that stands within this many moves of a gate waits for that gate.
+const CLOSE: usize = 12;
 
 #[derive(Clone, Debug)]
 pub(super) struct Dispatcher {
@@ -85,11 +87,19 @@ impl Dispatcher {
         next.is_some_and(|next| next.action == Action::Drive)
     }
 
-    /// Whether `robot` waits for its turn at its goal.
-    pub(super) fn queues_at_goal(&self, robot: RobotId) -> bool {
-        let trip = self.slots.get(&robot).map(|slot| &self.router.trips[*slot]);
-        trip.and_then(|trip| trip.awaited_gate().zip(trip.stop()?.vertex))
-            .is_some_and(|(gate, goal)| gate == self.router.layout[goal].gate)
+    /// If `robot` is on its way to work: the gate in whose queue it is, or the passage or the stop that is close ahead.
+    pub(super) fn gate_ahead(&self, robot: RobotId) -> Option<Gate> {
+        let (slot, layout) = (*self.slots.get(&robot)?, &self.router.layout);
+        let trip = &self.router.trips[slot];
+        let stop = trip.stop().filter(|_| trip.can_drive)?.vertex;
+        let here = trip.tip.vertex.map(|vertex| layout[vertex].gate);
+        let is_gate = |vertex: &u32| match layout[*vertex].gate {
+            gate @ Gate::Passage(_) => Some(gate) != here,
+            _ => Some(*vertex) == stop,
+        };
+        let moves = self.router.timetable[slot].planned().take(CLOSE);
+        let next = moves.filter_map(|planned| planned.step.end.vertex).find(is_gate);
+        trip.awaited_gate().or(next.map(|vertex| layout[vertex].gate))
     }
 
     /// Returns whether robots still need a way that the bound on work has left out.

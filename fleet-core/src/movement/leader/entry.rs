@@ -190,5 +190,6 @@ fn is_in_sight([from, to]: Line, roadmap: &Roadmap, cx: &mut Context<'_>) -> boo
     let (metres, radius) = (from.distance(to), roadmap.radius());
     // The robot's own disc covers a point that is so near.
     metres <= radius
-        || travel::way(cx.travel, from.into(), to.into()).is_some_and(|way| way <= DETOUR * metres + radius)
+        || travel::way(cx.travel.map(), from.into(), to.into())
+            .is_some_and(|way| way <= DETOUR * metres + radius)
 }

@@ -10,7 +10,7 @@ use crate::place::Point;
 use crate::sorted::{Sort, SortedMap};
 
 /// Floor that robots may have to queue for.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub(super) enum Gate {
     /// Vertices on which robots cannot pass each other, named by one of them: a single lane, a dead end, or a zone for one.
     Passage(u32),

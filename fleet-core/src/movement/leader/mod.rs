@@ -15,6 +15,7 @@ mod marks;
 mod obstacles;
 mod parking;
 mod planning;
+mod queues;
 mod robots;
 mod roster;
 mod rounds;
@@ -39,6 +40,7 @@ use core::time::Duration;
 use self::dispatcher::Dispatcher;
 use self::intruders::{Bodies, Intruders};
 use self::planning::Planning;
+pub(crate) use self::queues::{Added, Queues};
 use self::robots::{Hindrance, Robots, Tracked};
 pub(crate) use self::roster::{Roster, Stay};
 use self::spots::Spots;
@@ -400,7 +402,8 @@ impl Leader {
     ) -> Option<Survey> {
         let mut surveyor = core::mem::take(&mut self.surveyor);
         let scene = self.scene(cx.now.time, cx.config);
-        let survey = scene.and_then(|scene| surveyor.survey(&scene, &self.dispatcher, condition));
+        let survey = scene
+            .and_then(|scene| surveyor.survey(&scene, &self.dispatcher, self.state.pace.told, condition));
         self.surveyor = surveyor;
         survey
     }

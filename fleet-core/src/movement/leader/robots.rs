@@ -167,7 +167,7 @@ impl Tracked {
             .max(base.radius())
     }
 
-    /// If the robot's trip ends at `vertex`: how long it has taken, and how long it would take on an empty floor.
+    /// If the robot's trip ends at `vertex`: how long it has taken, and how long its way and its holdups take at full speed.
     pub(super) fn end_trip(
         &mut self,
         vertex: Option<u32>,
@@ -176,10 +176,14 @@ impl Tracked {
     ) -> Option<(Duration, Duration)> {
         let (began, start) = self.trip.take_if(|_| vertex == self.goal)?;
         let [from, to] = [start, vertex?].map(|vertex| rules.roadmap.point(vertex).into());
-        let metres = travel::way(cx.travel, from, to)?;
+        let metres = travel::way(cx.travel.map(), from, to)?;
+        let held_up = match self.intent() {
+            Intent::Goal(goal) => cx.travel.added(from, goal.into()),
+            _ => 0.0,
+        };
         Some((
             cx.now.time.since(began),
-            Duration::from_secs_f64(metres / self.speed()),
+            Duration::from_secs_f64((metres + held_up) / self.speed()),
         ))
     }
 

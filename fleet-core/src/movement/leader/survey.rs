@@ -5,6 +5,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::dispatcher::Dispatcher;
+use super::queues::{Queues, Waits};
 use super::robots::Tracked;
 use super::waits::{BLOCKED, Scene};
 use crate::condition::{Blockage, Condition};
@@ -16,17 +17,13 @@ use crate::movement::table::Base;
 use crate::sorted::SortedMap;
 use crate::time::Time;
 
-/// The wait at a queue counts in steps of this many seconds, since each change makes robots choose anew.
-const QUEUE_STEP: u64 = 5;
-
 /// The floor at one moment.
 #[derive(Debug)]
 pub(crate) struct Survey {
     pub(crate) division: Arc<Division>,
     /// The part of each robot that is heard. `None` for one that will not move.
     pub(crate) robots: SortedMap<RobotId, Option<u32>>,
-    /// For each vertex with a queue, the seconds that a robot must expect to wait there.
-    pub(crate) queues: SortedMap<u32, u16>,
+    pub(crate) queues: Queues,
 }
 
 #[derive(Clone, Default, Debug)]
@@ -36,8 +33,8 @@ pub(super) struct Surveyor {
     holders: usize,
     /// The robots that should have finished a step: its number, and since when.
     overdue: SortedMap<RobotId, (u32, Time)>,
-    /// Since when each robot waits in the queue at a vertex.
-    queued: SortedMap<(RobotId, u32), Time>,
+    /// The waits at the gates, and when they were measured.
+    waits: (Waits, Time),
     /// The latest division, what it was made from, and how many there were.
     division: Option<Arc<Division>>,
     closures: Vec<Closure>,
@@ -52,6 +49,7 @@ impl Surveyor {
         &mut self,
         scene: &Scene<'_>,
         dispatcher: &Dispatcher,
+        pace: Option<u16>,
         condition: &dyn Fn(RobotId) -> Option<Condition>,
     ) -> Option<Survey> {
         let (table, now) = (scene.table, scene.now);
@@ -128,7 +126,7 @@ impl Surveyor {
             (!is_fixed || scene.hears(robot)).then_some((robot, (!is_fixed).then_some(part)))
         };
         let robots = holders().filter_map(place).collect();
-        let queues = self.measure_queues(scene, dispatcher);
+        let queues = self.measure_queues(scene, dispatcher, pace);
         Some(Survey {
             division,
             robots,
@@ -136,36 +134,35 @@ impl Surveyor {
         })
     }
 
-    /// A newcomer must expect to wait as long as the robot that has waited longest (Ibrahim and Whitt 2009, "Real-time delay
-    /// estimation based on delay history").
-    fn measure_queues(&mut self, scene: &Scene<'_>, dispatcher: &Dispatcher) -> SortedMap<u32, u16> {
+    fn measure_queues(&mut self, scene: &Scene<'_>, dispatcher: &Dispatcher, pace: Option<u16>) -> Queues {
         // A robot keeps its place in a queue while it is silent or must stand, but no other waits for it.
-        let wants_to_go = |(robot, _): &(RobotId, u32)| {
-            scene.hears(*robot)
-                && self
-                    .fixed
-                    .binary_search_by_key(robot, |(fixed, _)| *fixed)
-                    .is_err()
+        let is_fixed = |robot: &RobotId| {
+            self.fixed
+                .binary_search_by_key(robot, |(fixed, _)| *fixed)
+                .is_ok()
         };
-        let since = |waiter| (waiter, self.queued.get(&waiter).copied().unwrap_or(scene.now));
-        let waiting = scene
-            .robots
-            .iter()
-            .filter(|(robot, _)| dispatcher.queues_at_goal(**robot));
-        self.queued = waiting
-            .filter_map(|(robot, it)| Some((*robot, it.goal?)))
-            .filter(wants_to_go)
-            .map(since)
+        let robots = scene.robots.iter();
+        let robots: Vec<_> = robots
+            .filter(|(robot, _)| scene.hears(**robot) && !is_fixed(robot))
             .collect();
-        let mut queues = SortedMap::<u32, u16>::new();
-        for ((_, vertex), since) in &self.queued {
-            let seconds = scene.now.since(*since).as_secs() / QUEUE_STEP * QUEUE_STEP;
-            if seconds > 0 {
-                let longest = queues.entry(*vertex).or_default();
-                *longest = u16::try_from(seconds).unwrap_or(u16::MAX).max(*longest);
-            }
-        }
-        queues
+        let stands = |robot| {
+            scene
+                .table
+                .bases
+                .get(robot)
+                .is_some_and(|base| base.steps.is_empty())
+        };
+        let ahead = robots
+            .iter()
+            .filter(|(_, it)| it.goal.is_some())
+            .map(|(robot, _)| (**robot, dispatcher.gate_ahead(**robot), stands(*robot)));
+        let (waits, measured) = &mut self.waits;
+        waits.note(ahead, scene.now.since(core::mem::replace(measured, scene.now)));
+        let speed = robots.iter().map(|(_, it)| it.speed()).sum::<f64>() / robots.len().max(1) as f64;
+        waits.queues(
+            dispatcher.router.layout.clone(),
+            speed * 100.0 / f64::from(pace.unwrap_or(100)),
+        )
     }
 
     /// The lanes that no robot will get, each with the cause.

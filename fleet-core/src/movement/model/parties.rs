@@ -14,7 +14,7 @@ use crate::store::{self, Host, Store, StoreMessage};
 use crate::task::Priority;
 use crate::time::Time;
 use crate::transport::Destination;
-use crate::travel::Euclidean;
+use crate::travel::{Euclidean, HeldUp};
 use crate::wire;
 
 /// The floor and the bodies.
@@ -115,7 +115,7 @@ fn act(
         config: &CONFIG,
         scheme: &CONFIG.scheme,
         allocator: None,
-        travel: &mut Euclidean,
+        travel: HeldUp::new(&mut Euclidean, None),
         out: &mut out,
     });
     while let Some(output) = out.next() {

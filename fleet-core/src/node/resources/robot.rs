@@ -103,7 +103,7 @@ impl Resources {
             charger: self.requests.get(&Purpose::Charging).and_then(Claim::grant),
             has_waited,
         };
-        let Some(step) = self.guide.step(&situation, cx.travel) else {
+        let Some(step) = self.guide.step(&situation, cx.travel.map()) else {
             self.reporter.lacks_path = true;
             self.let_go(robot, cx);
             if self.sent_to_charger {

@@ -196,7 +196,7 @@ impl Witness {
             |name: &str| resource::find(&cx.config.resources, name).filter(|it| it.kind == Kind::Charger);
         self.queue.note_drives(key, |name| {
             let metres =
-                charger(name).and_then(|charger| way(cx.travel, robot.pose().place, charger.stops[0]));
+                charger(name).and_then(|charger| way(&mut cx.travel, robot.pose().place, charger.stops[0]));
             metres
                 .and_then(|metres| Duration::try_from_secs_f64(metres / robot.speed()).ok())
                 .unwrap_or_default()

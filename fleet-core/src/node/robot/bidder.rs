@@ -27,6 +27,7 @@ use crate::sorted::{SortedMap, SortedSet};
 use crate::task::Task;
 use crate::time::Time;
 use crate::transport::Class;
+use crate::travel::Travel;
 
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Bidder {
@@ -195,7 +196,7 @@ impl Bidder {
             self.lots.pop_first();
         }
         let offered = Offered {
-            job: Job::new(work.new_key(), &lot.task, &lot.standing, cx.travel),
+            job: Job::new(work.new_key(), &lot.task, &lot.standing, &mut cx.travel),
             task: Arc::new(lot.task),
             heard: cx.now.time,
             cost: OrderedFloat(0.0),
@@ -261,9 +262,9 @@ impl Bidder {
         let advised = self.advised.iter();
         let advised = advised.filter_map(|task| own.remove(task).or_else(|| for_sale.get(task).copied()));
         let advised: Vec<&Job> = advised.collect();
-        let mut outlook = plan.schedule().rebuilt(&advised, cx.travel)?;
+        let mut outlook = plan.schedule().rebuilt(&advised, &mut cx.travel)?;
         for job in own.into_values() {
-            if let Ok(place) = outlook.best_insertion(job, cx.travel) {
+            if let Ok(place) = outlook.best_insertion(job, &mut cx.travel) {
                 outlook.insert(job, &place);
             }
         }
@@ -272,9 +273,10 @@ impl Bidder {
 }
 
 impl Offered {
-    /// What the lot costs beside the tasks that the robot has, with its own price as of now.
+    /// What the lot costs beside the tasks that the robot has, with its ways and its own price as of now.
     fn quote(&mut self, work: &Work, service: &Service, cx: &mut Context<'_>) -> Result<Quote, Decline> {
         if let Some(job) = &mut self.job {
+            job.remeasure(&mut cx.travel);
             price::add_own(job, &self.task, work, cx);
         }
         match price::of_task(&self.task, self.job.as_ref(), work, service, cx) {
@@ -318,7 +320,7 @@ fn prepare_ways(schedule: &Schedule, lots: usize, cx: &mut Context<'_>) {
 fn without<'a>(outlook: &'a Schedule, job: &Job, cx: &mut Context<'_>) -> Cow<'a, Schedule> {
     let mut other = Cow::Borrowed(outlook);
     if outlook.keys().any(|key| key == job.key()) {
-        other.to_mut().remove(job.key(), cx.travel);
+        other.to_mut().remove(job.key(), &mut cx.travel);
     }
     other
 }

@@ -19,6 +19,7 @@ use crate::schedule::{Chargers, Refill};
 use crate::sorted::{Sort, SortedSet};
 use crate::task::Priority;
 use crate::time::Time;
+use crate::travel::Travel;
 
 /// The leader repeats its bookings at each heartbeat while there are any. They lapse after this many.
 const LAPSE: u32 = 3;
@@ -411,7 +412,7 @@ impl Charging {
         let (here, resources) = (robot.pose().place, &cx.config.resources);
         let is_open = |charger: &&Resource| {
             charger.admits(robot)
-                && !resource::is_barred(resources, robot, charger.stops.iter().copied(), cx.travel)
+                && !resource::is_barred(resources, robot, charger.stops.iter().copied(), cx.travel.map())
         };
         let shared = resource::chargers(resources).filter(is_open);
         let mut all: Vec<_> = shared
@@ -419,7 +420,8 @@ impl Charging {
             .collect();
         all.extend(cx.config.chargers.iter().map(|place| (None, *place)));
         let choice = |(name, place)| {
-            let metres = OrderedFloat(cx.travel.distance(here, place)?);
+            // A wait takes less charge than a drive, so holdups must not make a far charger the nearest.
+            let metres = OrderedFloat(cx.travel.map().distance(here, place)?);
             Some(Choice { metres, name, place })
         };
         let mut choices: Vec<Choice> = all.into_iter().filter_map(choice).collect();

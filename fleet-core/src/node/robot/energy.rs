@@ -5,7 +5,8 @@ use super::service::Service;
 use super::work::Work;
 use crate::context::Context;
 use crate::message::{Activity, Forfeit};
-use crate::schedule::{Job, Reach};
+use crate::place::Place;
+use crate::schedule::{Job, Reach, Trip};
 use crate::time::UtcTime;
 
 /// The share of its reserve that a robot may plan to use once it drives. Readings and ways are never exact, and a robot
@@ -26,10 +27,10 @@ pub(super) fn charge_for(job: &Job, work: &mut Work, cx: &mut Context<'_>) -> bo
     };
     let (here, mut trip) = (work.robot().pose().place, work.plan().schedule().trip_for(job));
     trip.wait = UtcTime::from_micros(job.release).since(cx.now.utc).as_secs_f64();
-    let want = match reach.lasts(here, &trip, cx.travel) {
+    let want = match reach.lasts(here, &trip, &mut cx.travel) {
         // Its tasks for later have the charge.
         true => is_worthwhile(work.charge(), cx.config).then(Want::default),
-        false => reach.refill(here, &trip, cx.travel).map(Want::of),
+        false => refill(&reach, here, &trip, cx),
     };
     want.map(|want| work.want_charge(want)).is_some()
 }
@@ -44,21 +45,40 @@ pub(super) fn watch(work: &mut Work, service: &Service, cx: &mut Context<'_>) {
     let Some(has_moved) = work.look_at_battery(cx) else {
         return;
     };
+    let drives = has_moved && work.in_hand().is_some();
+    // No charge may last for the holdups, and yet the queue may move up. Until then the robot goes by the map.
+    if !make_do(work, drives, cx) && !cx.without_holdups(|cx| make_do(work, drives, cx)) {
+        if let Some(task) = work.plan().next_task() {
+            work.forfeit(task, Forfeit::Battery, cx);
+        }
+        work.leave_to_charge(Want::default(), cx);
+    }
+}
+
+/// Gives back tasks, and goes to charge, as far as the plan needs that. Returns `false` if no charge would last for the rest.
+fn make_do(work: &mut Work, drives: bool, cx: &mut Context<'_>) -> bool {
     work.replan(cx);
     let Some(reserve) = work.plan().schedule().reach().as_ref().map(Reach::reserve) else {
-        return;
+        return true;
     };
-    let drives = has_moved && work.in_hand().is_some();
     let allowance = if drives { reserve * TOLERATED } else { 0.0 };
     work.shed(allowance, cx);
     if !work.plan().strands(allowance, cx) || !work.charging().has_charger(work.robot(), cx) {
-        return;
+        return true;
     }
     let (schedule, here) = (work.plan().schedule(), work.robot().pose().place);
-    let refill = schedule.reach().zip(schedule.trip());
-    let refill = refill.and_then(|(reach, trip)| reach.refill(here, &trip, cx.travel));
-    if let (None, Some(task)) = (&refill, work.plan().next_task()) {
-        work.forfeit(task, Forfeit::Battery, cx);
-    }
-    work.leave_to_charge(refill.map(Want::of).unwrap_or_default(), cx);
+    let want = match schedule.reach().zip(schedule.trip()) {
+        Some((reach, trip)) => refill(&reach, here, &trip, cx),
+        None => Some(Want::default()),
+    };
+    want.map(|want| work.leave_to_charge(want, cx)).is_some()
+}
+
+/// The next charge on the way to `trip`. Holdups can make a charger seem the nearest that the battery does not last to.
+fn refill(reach: &Reach<'_>, here: Place, trip: &Trip, cx: &mut Context<'_>) -> Option<Want> {
+    let mut refill = reach.refill(here, trip, &mut cx.travel)?;
+    let (map, docks) = (cx.travel.map(), &mut refill.docks);
+    let nearest = reach.way_back(here, map)?;
+    docks.retain(|dock| reach.gets_to((here, *dock), nearest, map));
+    (!docks.is_empty()).then(|| Want::of(refill))
 }

@@ -13,6 +13,7 @@ use crate::output::{Event, StopReason};
 use crate::place::Place;
 use crate::robot::Robot;
 use crate::time::{Time, UtcTime};
+use crate::travel::Travel;
 
 /// A robot loop that lags by more changes of the plan than this halts its body.
 const REPLANNED: usize = 8;

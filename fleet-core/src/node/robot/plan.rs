@@ -1,5 +1,6 @@
 //! The order in which the robot does its tasks: its schedule, and which task each job of the schedule is.
 
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::cmp::Reverse;
 use core::time::Duration;
@@ -34,6 +35,8 @@ pub(super) struct Plan {
     /// The tasks of the schedule, by the numbers used there.
     keys: SortedMap<u32, TaskId>,
     next_key: u32,
+    /// Those with which the ways of the schedule were measured.
+    holdups: Option<Arc<Holdups>>,
     /// Whether a task has come since the last search for a better order.
     has_grown: bool,
     /// Whether a task has left the plan. Another one that was on the way to that task may now make more urgent ones wait.
@@ -47,6 +50,7 @@ impl Plan {
             schedule: Schedule::new(robot, config.objective.breaking_ties(), start),
             keys: SortedMap::new(),
             next_key: 0,
+            holdups: None,
             has_grown: false,
             has_shrunk: false,
         }
@@ -91,7 +95,7 @@ impl Plan {
         // Half of the spare time may pass. Otherwise a robot would give back a task a moment after it took it.
         let spare = |battery: &Battery| battery.energy(0.0, SPARE / 2.0) + battery.joules() * ROUNDING;
         let spare = self.schedule.battery().map_or(0.0, spare);
-        self.schedule.strands(allowance + spare, cx.travel)
+        self.schedule.strands(allowance + spare, &mut cx.travel)
     }
 
     /// The last task, if the plan [strands](Self::strands) the robot.
@@ -126,7 +130,7 @@ impl Plan {
     pub(super) fn add_begun(&mut self, task: TaskId, job: &Job, cx: &mut Context<'_>) -> bool {
         let others = self.schedule.jobs();
         let jobs: Vec<&Job> = [job].into_iter().chain(&others).collect();
-        let Some(schedule) = self.schedule.rebuilt(&jobs, cx.travel) else {
+        let Some(schedule) = self.schedule.rebuilt(&jobs, &mut cx.travel) else {
             return false;
         };
         self.schedule = schedule;
@@ -139,7 +143,7 @@ impl Plan {
     pub(super) fn close(&mut self, task: TaskId, cx: &mut Context<'_>) {
         if let Some(key) = self.key_of(task) {
             self.keys.remove(&key);
-            self.schedule.abandon(key, Load::ZERO, cx.travel);
+            self.schedule.abandon(key, Load::ZERO, &mut cx.travel);
         }
     }
 
@@ -153,8 +157,12 @@ impl Plan {
         self.schedule.set_battery(battery);
     }
 
-    pub(super) fn set_holdups(&mut self, holdups: &Holdups) {
-        self.schedule.set_holdups(holdups);
+    /// Measures the ways anew if the floor holds robots up otherwise than before.
+    pub(super) fn follow_holdups(&mut self, cx: &mut Context<'_>) {
+        if self.holdups.as_ref() != cx.travel.holdups() {
+            self.holdups = cx.travel.holdups().cloned();
+            self.schedule.remeasure(&mut cx.travel);
+        }
     }
 
     pub(super) fn set_slowness(&mut self, factor: f64) {
@@ -172,9 +180,9 @@ impl Plan {
 
     /// Lets the schedule begin at this place and time, with this load.
     pub(super) fn restart(&mut self, place: Place, at: UtcTime, load: Load, cx: &mut Context<'_>) {
-        if !self.schedule.restart(Start { place, at, load }, cx.travel) {
+        if !self.schedule.restart(Start { place, at, load }, &mut cx.travel) {
             let start = self.schedule.start();
-            self.schedule.restart(Start { load, ..start }, cx.travel);
+            self.schedule.restart(Start { load, ..start }, &mut cx.travel);
         }
     }
 
@@ -201,7 +209,7 @@ impl Plan {
         let before: Vec<u32> = self.schedule.keys().take_while(|key| Some(*key) != own).collect();
         let out = before
             .iter()
-            .filter_map(|key| self.schedule.remove(*key, cx.travel));
+            .filter_map(|key| self.schedule.remove(*key, &mut cx.travel));
         let mut out: Vec<Job> = out.collect();
         self.schedule.begin();
         out.order_by_key(|job| Reverse(job.urgency()));
@@ -216,8 +224,8 @@ impl Plan {
     /// Takes out the first job, if it has not begun and would make more urgent ones wait.
     pub(super) fn take_out_blocker(&mut self, cx: &mut Context<'_>) -> Option<Job> {
         let first = self.schedule.keys().next()?;
-        let is_in_the_way = self.schedule.first_is_in_the_way(cx.travel);
-        is_in_the_way.then(|| self.schedule.remove(first, cx.travel))?
+        let is_in_the_way = self.schedule.first_is_in_the_way(&mut cx.travel);
+        is_in_the_way.then(|| self.schedule.remove(first, &mut cx.travel))?
     }
 
     /// Takes out a task that has not begun and is less urgent than `standing`. Returns its job with that standing.
@@ -230,7 +238,7 @@ impl Plan {
         let key = self.key_of(task)?;
         let is_lower = |job: &Job| job.key() == key && job.urgency() < standing.urgency;
         self.schedule.jobs().iter().any(is_lower).then_some(())?;
-        let mut job = self.schedule.remove(key, cx.travel)?;
+        let mut job = self.schedule.remove(key, &mut cx.travel)?;
         (job.urgency, job.weight, job.haste) = (
             standing.urgency,
             standing.weight().into(),
@@ -242,7 +250,7 @@ impl Plan {
 
     /// Plans a job anew that was taken out. Returns its task if it fits nowhere.
     pub(super) fn put_back(&mut self, job: &Job, cx: &mut Context<'_>) -> Option<TaskId> {
-        let Ok(place) = self.schedule.best_insertion(job, cx.travel) else {
+        let Ok(place) = self.schedule.best_insertion(job, &mut cx.travel) else {
             return self.task_of(job.key());
         };
         self.schedule.insert(job, &place);
@@ -273,7 +281,7 @@ impl Plan {
         };
         let tasks = self.schedule.not_begun() as u64;
         let rounds = (ROUNDS * tasks).min(ROUNDS * LONG.pow(3) / tasks.pow(2));
-        let better = cluster.improve(&mut Rounds(rounds), cx.travel);
+        let better = cluster.improve(&mut Rounds(rounds), &mut cx.travel);
         if let Some(schedule) = better.and_then(|mut schedules| schedules.pop()) {
             self.schedule = schedule;
         }

@@ -23,7 +23,7 @@ pub(super) fn add_own(job: &mut Job, task: &Task, work: &Work, cx: &mut Context<
     let (mut price, schedule) = (work.pricer().price(task), work.plan().schedule());
     if let Some(charger) = work.charging().may_leave(work.robot()) {
         let metre = schedule.objective().travel + job.price_of_delay(schedule.objective()) / schedule.speed();
-        let cost = price.cost() + metre * way(cx.travel, job.last(), charger).unwrap_or(0.0);
+        let cost = price.cost() + metre * way(&mut cx.travel, job.last(), charger).unwrap_or(0.0);
         price = price.with_cost(cost);
     }
     let own = (!price.is_nothing()).then(|| [(work.robot().id(), price)]);
@@ -38,7 +38,7 @@ pub(super) fn job_of(
     work: &Work,
     cx: &mut Context<'_>,
 ) -> Option<Job> {
-    let mut job = Job::new(key, task, standing, cx.travel)?;
+    let mut job = Job::new(key, task, standing, &mut cx.travel)?;
     add_own(&mut job, task, work, cx);
     Some(job)
 }
@@ -92,9 +92,9 @@ pub(super) fn in_schedule(
     work: &Work,
     cx: &mut Context<'_>,
 ) -> Result<Quote, Decline> {
-    let usual = schedule.quote(job, cx.travel);
+    let usual = schedule.quote(job, &mut cx.travel);
     let interrupting = (work.activity() == Activity::Working)
-        .then(|| schedule.quote_interrupting(job, cx.now.utc, cx.travel))
+        .then(|| schedule.quote_interrupting(job, cx.now.utc, &mut cx.travel))
         .flatten();
     match (usual, interrupting) {
         (Ok(usual), Some(other)) if other.terms.total() >= usual.terms.total() => Ok(usual),
@@ -120,5 +120,6 @@ pub(super) fn may_break_off_for(task: &Task, work: &Work) -> bool {
 /// Whether the ways of `task` lead through a resource that the robot may not use, or over floor that it will not get.
 pub(super) fn is_barred(task: &Task, work: &Work, cx: &mut Context<'_>) -> bool {
     let stops = task.stops().iter().map(|stop| stop.place);
-    work.briefing().bars(task) || resource::is_barred(&cx.config.resources, work.robot(), stops, cx.travel)
+    work.briefing().bars(task)
+        || resource::is_barred(&cx.config.resources, work.robot(), stops, cx.travel.map())
 }

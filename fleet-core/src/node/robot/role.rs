@@ -19,6 +19,7 @@ use crate::config::Config;
 use crate::context::Context;
 use crate::epoch::Epoch;
 use crate::health::{Effect, Restriction};
+use crate::holdup::Holdups;
 use crate::ids::{NodeId, TaskId};
 use crate::invalid::Invalid;
 use crate::ledger::commitment::CommitmentMessage;
@@ -571,6 +572,10 @@ impl RobotRole {
 
     pub(crate) fn own_price(&self, task: &Task) -> OwnPrice {
         self.work.pricer().price(task)
+    }
+
+    pub(crate) const fn holdups(&self) -> Option<&Arc<Holdups>> {
+        self.work.holdups()
     }
 
     pub(crate) fn slowness(&self) -> f64 {

@@ -193,7 +193,7 @@ impl Work {
         let (chargers, now) = (self.charging.expected(&self.robot, cx)?, cx.now.utc);
         if self.charging.needs_resource() && !self.charging.is_top_up() {
             let start = (self.robot.pose().place, now);
-            let visit = chargers.visit(start, self.charge(), self.robot.speed(), cx.travel)?;
+            let visit = chargers.visit(start, self.charge(), self.robot.speed(), &mut cx.travel)?;
             return Some((visit.place.into(), visit.span));
         }
         // The robot charges only when it has no task left, and until a task for later begins it is free for others.
@@ -202,7 +202,7 @@ impl Work {
         }
         self.replan(cx);
         let schedule = self.plan.schedule();
-        let visit = schedule.recharge(cx.travel)?;
+        let visit = schedule.recharge(&mut cx.travel)?;
         Some((
             visit.place.into(),
             schedule.finish().since(now).saturating_add(visit.span),
@@ -223,7 +223,7 @@ impl Work {
             .unwrap_or_else(|| self.motion.departure(&self.robot, cx.now));
         self.plan.restart(place, at, self.commitments.aboard(), cx);
         self.plan.set_slowness(self.pricer.slowness());
-        self.plan.set_holdups(&self.briefed.get().holdups);
+        self.plan.follow_holdups(cx);
         let docks = self
             .briefed
             .get()
@@ -345,9 +345,11 @@ impl Work {
     pub(super) fn give_up_overdue(&mut self, cx: &mut Context<'_>) {
         let (now, config) = (cx.now.time, cx.config);
         if self.tasks.iter().any(|held| held.task().deadline().is_some()) {
-            self.replan(cx);
+            // The robot may be the next in its queue, and no other would be quicker.
+            cx.without_holdups(|cx| self.replan(cx));
             let waits = |task: &TaskId| !self.tasks.get(*task).is_some_and(Held::has_begun);
             self.forfeit_all(self.plan.missed().filter(waits).collect(), &Forfeit::Deadline, cx);
+            self.plan.follow_holdups(cx);
         }
         for task in self.tasks.never_granted(now, config) {
             let barrier = self.tasks.barrier(task);
@@ -646,7 +648,7 @@ impl Work {
             let may_go =
                 next.is_some_and(|held| !held.has_begun() && self.tasks.may_begin(held.id(), cx.now.time));
             let is_critical = next.is_some_and(|held| self.priority_of(held.task()) == Priority::Critical);
-            if may_go && !self.plan.is_early() && !self.plan.schedule().strands(0.0, cx.travel) {
+            if may_go && !self.plan.is_early() && !self.plan.schedule().strands(0.0, &mut cx.travel) {
                 match is_critical && self.charging.may_leave(&self.robot).is_some() {
                     true => self.charging.break_off(),
                     false => self.charging.end(),

@@ -17,7 +17,7 @@ use crate::regime::Strategy;
 use crate::sorted::SortedMap;
 use crate::task::Task;
 use crate::time::Time;
-use crate::travel::way;
+use crate::travel::{Travel, way};
 
 /// The first size of an audience where bids decide. From 6 to 16, routes differ by 5 %, and the bytes double.
 const BIDDERS: usize = 10;
@@ -193,8 +193,8 @@ fn measure(members: &[&Member], task: &Task, cx: &mut Context<'_>) -> Vec<Candid
     cx.travel.prepare(first);
     let candidate = |member: &&Member| {
         let (robot, (end, busy)) = (member.robot(), member.free(cx.now.time));
-        let from_end = way(cx.travel, end, first)?;
-        let from_here = way(cx.travel, robot.pose().place, first).unwrap_or(from_end);
+        let from_end = way(&mut cx.travel, end, first)?;
+        let from_here = way(&mut cx.travel, robot.pose().place, first).unwrap_or(from_end);
         Some(Candidate {
             robot: robot.id(),
             metres: from_here.min(from_end),

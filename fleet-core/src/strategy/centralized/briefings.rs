@@ -1,13 +1,16 @@
 //! Draws up each robot's [`Briefing`], while the floor holds robots up or keeps them from tasks, or tasks inherit urgency.
 
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::facts::Facts;
 use super::horizon::Horizon;
+use super::trouble::Trouble;
 use crate::context::Context;
-use crate::holdup::Holdups;
+use crate::holdup::WayTable;
 use crate::ids::{RobotId, TaskId};
-use crate::message::briefing::{Briefing, Inherited};
+use crate::message::briefing::{Briefing, HoldupNews, Inherited, WAYS_PERIOD};
+use crate::place::Place;
 use crate::sorted::SortedMap;
 use crate::time::Time;
 
@@ -22,13 +25,46 @@ const BYTES: usize = 128;
 pub(super) struct Briefings {
     due: Option<Time>,
     backoff_until: Time,
-    /// When robots with new holdups are told before that, and the last holdups of each.
+    /// When robots are told before that, if there are new holdups.
     early: Option<Time>,
-    holdups: SortedMap<RobotId, Holdups>,
+    /// The queues that were sent last.
+    queues: SortedMap<Place, u16>,
+    ways: SentWays,
     /// The robots that may know of something, and how often each is still to be told if that is over.
     told: SortedMap<RobotId, u8>,
     /// What the node has yet to send.
     unsent: Vec<(RobotId, Briefing)>,
+}
+
+/// The table of ways that was sent last.
+#[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
+struct SentWays {
+    edition: u64,
+    stops: Vec<Place>,
+    at: Time,
+    /// How often it is still to be repeated.
+    repeats: u8,
+}
+
+impl SentWays {
+    /// Whether all robots get this `table` now. If so, it counts as sent.
+    fn is_due(&mut self, table: &WayTable, trouble: &Trouble, is_early: bool, now: Time) -> bool {
+        let has_table = !table.stops.is_empty();
+        // Robots that have no table need not hear that there is none.
+        let is_new = self.edition != trouble.edition() && (has_table || !self.stops.is_empty());
+        // Near a closure, much depends on the very stop, and on where a robot stands when it bids.
+        let has_moved = trouble.has_bars() && (is_early || self.stops != table.stops);
+        let is_due =
+            is_new || self.repeats > 0 || (has_table && (has_moved || now.since(self.at) >= WAYS_PERIOD));
+        self.repeats = match is_new && (trouble.has_bars() || !has_table) {
+            true => REPEATS,
+            false => self.repeats.saturating_sub(1),
+        };
+        if is_due {
+            (self.edition, self.stops, self.at) = (trouble.edition(), table.stops.clone(), now);
+        }
+        is_due
+    }
 }
 
 impl Briefings {
@@ -52,9 +88,15 @@ impl Briefings {
     }
 
     pub(super) fn draw_up(&mut self, horizon: &Horizon, facts: &Facts, cx: &Context<'_>) {
-        let (now, before) = (cx.now.time, core::mem::take(&mut self.told));
+        let now = cx.now.time;
         let is_early = self.early.take().is_some() && self.due.is_some_and(|due| now < due);
-        let known = core::mem::take(&mut self.holdups);
+        let holdups = facts.trouble.holdups().cloned().unwrap_or_default();
+        let sends_ways = self.ways.is_due(&holdups.ways, &facts.trouble, is_early, now);
+        if is_early && !sends_ways && self.queues == holdups.queues {
+            return;
+        }
+        self.queues.clone_from(&holdups.queues);
+        let before = core::mem::take(&mut self.told);
         let most = Briefing::MOST.min(cx.config.limits.frame / BYTES);
         let inherited = |task: &TaskId| {
             let source = facts.record(facts.inheritance.source_of(*task)?)?;
@@ -75,14 +117,6 @@ impl Briefings {
             if !(facts.leading && member.is_alive()) {
                 continue;
             }
-            let holdups = facts.holdups(robot);
-            let is_news = !holdups.is_empty() && known.get(&robot) != Some(&holdups);
-            self.holdups
-                .extend((!holdups.is_empty()).then(|| (robot, holdups.clone())));
-            if is_early && !is_news {
-                self.told.extend(before.get(&robot).map(|left| (robot, *left)));
-                continue;
-            }
             let holds = member
                 .holds
                 .iter()
@@ -90,9 +124,14 @@ impl Briefings {
             let mut briefing = facts.floor.briefing(robot, holds, most);
             let own = member.holds.iter().filter_map(inherited);
             briefing.inherited = own.chain(open.iter().copied()).take(most).collect();
-            briefing.holdups = holdups;
+            let lacks_ways = !holdups.ways.stops.is_empty() && !before.contains_key(&robot);
+            briefing.holdups = HoldupNews {
+                queues: holdups.queues.clone(),
+                ways: (sends_ways || lacks_ways)
+                    .then(|| Arc::new(holdups.ways.seen_from(facts.sets_out_from(member)))),
+            };
             briefing.chargers = facts.chargers.cut_off_from(member.robot(), most);
-            let left = match briefing == Briefing::default() {
+            let left = match briefing == Briefing::default() && holdups.ways.stops.is_empty() {
                 true => before.get(&robot).map(|left| left - 1),
                 false => Some(REPEATS),
             };

@@ -3,46 +3,66 @@
 use alloc::vec::Vec;
 
 use super::facts::Facts;
-use crate::config::Config;
-use crate::holdup::Holdups;
+use crate::context::Context;
+use crate::holdup::{Holdup, Holdups};
 use crate::ids::RobotId;
 use crate::ledger::Phase;
+use crate::membership::Member;
+use crate::place::Place;
+use crate::resource;
+use crate::sorted::SortedSet;
 use crate::task::Task;
 
-/// One measurement looks at this many open tasks, and as many held ones.
+/// One measurement looks at this many open tasks, and as many others.
 const TASKS: usize = 256;
-/// Holdups take less than a quarter of a frame if there is one of each kind for this many bytes of it.
-const HOLDUP_BYTES: usize = 512;
 
 impl Facts {
-    /// Measures the detours and queues for the tasks that have not begun.
-    pub(super) fn measure_trouble(&mut self, config: &Config) {
-        if self.trouble.is_none() {
-            return;
+    /// Measures what holds robots up on the ways to the tasks and the chargers. All plans of this node count that from now on.
+    pub(super) fn measure_trouble(&mut self, cx: &mut Context<'_>) {
+        if !self.trouble.is_none() {
+            let mut trouble = core::mem::take(&mut self.trouble);
+            let records = || self.tasks.ids().filter_map(|task| self.record(task));
+            let open = records().filter(|record| self.is_free(record.task.id()));
+            let taken =
+                records().filter(|record| matches!(record.state.phase, Phase::Held | Phase::Running(_)));
+            let tasks = open.take(TASKS).chain(taken.take(TASKS));
+            let stops = tasks
+                .flat_map(|record| record.task.stops())
+                .map(|stop| stop.place);
+            let most = most_stops(cx.config.limits.frame);
+            let chargers = resource::chargers(&cx.config.resources).map(|charger| charger.stops[0]);
+            let chargers = chargers.chain(cx.config.chargers.iter().copied()).take(most / 4);
+            let mut seen = SortedSet::new();
+            let stops: Vec<Place> = chargers.chain(stops).filter(|stop| seen.insert(*stop)).collect();
+            let starts = self.members.iter().map(|(_, member)| self.sets_out_from(member));
+            trouble.measure(&stops, starts, most);
+            self.trouble = trouble;
         }
-        let mut trouble = core::mem::take(&mut self.trouble);
-        let records = || self.tasks.ids().filter_map(|task| self.record(task));
-        let open = records().filter(|record| self.is_free(record.task.id()));
-        let held = records().filter(|record| record.state.phase == Phase::Held);
-        let open: Vec<&Task> = open.take(TASKS).map(|record| &*record.task).collect();
-        let held: Vec<&Task> = held.take(TASKS).map(|record| &*record.task).collect();
-        trouble.measure(
-            &open,
-            &held,
-            Holdups::MOST.min(config.limits.frame / HOLDUP_BYTES),
-        );
-        self.trouble = trouble;
+        cx.travel.replace(self.trouble.holdups().cloned());
     }
 
-    /// What holds up a robot on its way to the open tasks. It sets out where the task ends that it has begun.
-    pub(super) fn holdups(&self, robot: RobotId) -> Holdups {
-        let Some(member) = self.members.get(robot).filter(|_| self.trouble.holds_up()) else {
-            return Holdups::default();
-        };
+    /// Where a robot is, or where the task ends that it has begun.
+    pub(super) fn sets_out_from(&self, member: &Member) -> Place {
         let mut holds = member.holds.iter().filter_map(|task| self.record(*task));
         let begun = holds.find(|record| matches!(record.state.phase, Phase::Running(_)));
         let last = begun.and_then(|record| record.task.stops().last());
-        self.trouble
-            .holdups(last.map_or(member.robot().pose().place, |stop| stop.place))
+        last.map_or(member.robot().pose().place, |stop| stop.place)
     }
+
+    /// What holds up `robot` if it does `task` next.
+    pub(super) fn holdup(&self, robot: RobotId, task: &Task, cx: &mut Context<'_>) -> Holdup {
+        let explain = |member| {
+            self.trouble
+                .explain(self.sets_out_from(member), task.stops(), &mut cx.travel)
+        };
+        self.members.get(robot).map(explain).unwrap_or_default()
+    }
+}
+
+/// With this many stops, holdups take at most a quarter of a `frame`. A place takes 17 bytes, and a number up to 3.
+fn most_stops(frame: usize) -> usize {
+    let bytes = |stops: &usize| (stops + 1) * (3 * 17 + 4 + 3 * stops);
+    (0..=Holdups::MOST)
+        .rfind(|stops| bytes(stops) <= frame / 4)
+        .unwrap_or(0)
 }

@@ -11,7 +11,7 @@ use crate::ledger::Phase;
 use crate::output::{Event, Reopened};
 use crate::stop_result::StopResult;
 use crate::task::Task;
-use crate::travel::PlaceError;
+use crate::travel::{PlaceError, Travel};
 
 /// Why a node did not take a task or a command. Nothing has changed.
 #[derive(Clone, PartialEq, Debug, thiserror::Error)]

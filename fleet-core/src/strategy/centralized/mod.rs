@@ -372,7 +372,7 @@ impl Coordinator {
             } else if is_due(self.facts.inheritance.next_timeout()) {
                 self.pass_on_urgency(cx);
             } else if is_due(self.briefings.next_timeout()) {
-                self.facts.measure_trouble(cx.config);
+                self.facts.measure_trouble(cx);
                 self.briefings.draw_up(&self.horizon, &self.facts, cx);
             } else if is_due(self.market.next_timeout()) {
                 self.market.ring(&self.facts, cx);

@@ -4,7 +4,6 @@ use super::Coordinator;
 use super::delivery::Dispatch;
 use super::tasks::Row;
 use super::timers::Timer;
-use super::trouble::Around;
 use crate::context::Context;
 use crate::ids::TaskId;
 use crate::message::Message;
@@ -101,23 +100,18 @@ impl Coordinator {
         self.sell(dispatch, cx);
     }
 
-    /// Revises the plan if that is due, with the ways around what bars the floor. Returns whether there is a new one.
+    /// Revises the plan if that is due. Returns whether there is a new one.
     fn revise_plan(&mut self, cx: &mut Context<'_>) -> bool {
         let is_due = self.horizon.next_timeout().is_some_and(|due| due <= cx.now.time);
         if let Some(until) = is_due.then(|| self.ask_for_prices(cx)).flatten() {
             self.horizon.put_off(until);
             return false;
         }
-        if !(is_due && self.facts.trouble.has_bars()) {
-            return self.horizon.step(&self.facts, &self.market, cx);
+        // Without a closure, the last briefing has measured lately enough.
+        if is_due && self.facts.trouble.has_bars() {
+            self.facts.measure_trouble(cx);
         }
-        self.facts.measure_trouble(cx.config);
-        let mut cx = Context {
-            travel: &mut Around::new(&mut *cx.travel, &self.facts.trouble),
-            out: &mut *cx.out,
-            ..*cx
-        };
-        self.horizon.step(&self.facts, &self.market, &mut cx)
+        self.horizon.step(&self.facts, &self.market, cx)
     }
 
     pub(super) fn ask_allocator(&mut self, cx: &mut Context<'_>) {

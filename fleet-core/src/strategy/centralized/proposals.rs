@@ -91,7 +91,7 @@ impl Proposals {
         }
         let open = view.open.iter().map(|open| (open.task.id(), open));
         let (open, mut given): (SortedMap<_, _>, _) = (open.collect(), SortedSet::new());
-        for (task, robot) in allocator.propose(&view, cx.travel) {
+        for (task, robot) in allocator.propose(&view, cx.travel.map()) {
             let awarded = match open.get(&task) {
                 None => Err(Rejection::NotOpen),
                 Some(_) if given.contains(&task) => Err(Rejection::Twice),

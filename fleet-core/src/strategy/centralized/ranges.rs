@@ -89,14 +89,14 @@ impl Facts {
             0,
             &record.task,
             &cx.standing(&record.task, record.submitted),
-            cx.travel,
+            cx.travel.map(),
         )?;
         let alive = self.members.iter().filter(|(_, member)| member.is_alive());
         let able = alive.filter(|(_, member)| member.robot().lacks(record.task.needs()).is_none());
         let mut found = Vec::new();
         for (id, member) in able {
             let (robot, here) = (member.robot(), member.robot().pose().place);
-            if way(cx.travel, here, job.first()).is_none() {
+            if way(cx.travel.map(), here, job.first()).is_none() {
                 continue;
             }
             let docks = self.chargers.docks_for(robot, cx.config);
@@ -106,7 +106,9 @@ impl Facts {
                 .of(id, task)
                 .map_or(0.0, |price| price.time().as_secs_f64());
             let reach = Reach::of(robot, &docks)?;
-            if reach.lasts(here, &trip, cx.travel) || reach.refill(here, &trip, cx.travel).is_some() {
+            if reach.lasts(here, &trip, cx.travel.map())
+                || reach.refill(here, &trip, cx.travel.map()).is_some()
+            {
                 return None;
             }
             found.push(id);

@@ -1,10 +1,12 @@
 //! What follows from a survey of the floor: tasks are held back or offered again, and the plan is revised.
 
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::Coordinator;
 use super::facts::Facts;
 use crate::context::Context;
+use crate::holdup::Holdups;
 use crate::ids::{RobotId, TaskId};
 use crate::ledger::Phase;
 use crate::membership::{HaltState, Member};
@@ -15,8 +17,8 @@ use crate::time::Time;
 
 impl Coordinator {
     /// Takes a survey. `None` if this node does not lead the traffic any more.
-    pub(crate) fn see_floor(&mut self, mut survey: Option<Survey>, cx: &mut Context<'_>) {
-        self.see_trouble(survey.as_mut(), cx);
+    pub(crate) fn see_floor(&mut self, survey: Option<Survey>, cx: &mut Context<'_>) {
+        self.see_trouble(survey.as_ref(), cx);
         if self.facts.chargers.take_survey(survey.as_ref(), cx.config) {
             self.briefings.send_soon(cx);
         }
@@ -41,11 +43,14 @@ impl Coordinator {
         self.catch_up(cx);
     }
 
-    fn see_trouble(&mut self, survey: Option<&mut Survey>, cx: &Context<'_>) {
-        let (division, queues) = survey
-            .map(|it| (&it.division, core::mem::take(&mut it.queues)))
-            .unzip();
-        if self.facts.trouble.see(division, queues.unwrap_or_default()) {
+    /// What holds robots up, if this witness has measured any.
+    pub(crate) const fn holdups(&self) -> Option<&Arc<Holdups>> {
+        self.facts.trouble.holdups()
+    }
+
+    fn see_trouble(&mut self, survey: Option<&Survey>, cx: &Context<'_>) {
+        let found = survey.map(|it| (it.division.clone(), it.queues.clone()));
+        if self.facts.trouble.see(found, cx.now.time) {
             self.horizon.revise_soon(&self.facts, cx);
             self.briefings.send_soon(cx);
         }

@@ -1,187 +1,187 @@
-//! Measures the detours and queues on the ways of the tasks that have not begun, for bids and for the plan.
+//! Turns the surveys of the floor into [`Holdups`], for the stops that matter most.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use crate::holdup::Holdups;
-use crate::movement::Division;
-use crate::place::{Place, Point};
+use crate::holdup::{Holdup, Holdups, WayTable};
+use crate::message::briefing::WAYS_PERIOD;
+use crate::movement::{Added, Division, Queues};
+use crate::place::Place;
 use crate::sorted::{SortedMap, SortedSet};
-use crate::task::Task;
-use crate::travel::{PlaceError, Travel};
+use crate::task::Stop;
+use crate::time::Time;
+use crate::travel::HeldUp;
 
-/// One call finds the detours from this many vertices, and to one stop at least. So the leader does not fall silent.
+/// One call searches the ways from this many vertices, and to one stop at least. So the leader does not fall silent.
 const VERTICES: usize = 50_000;
 
 /// Empty without traffic control, and at a witness that does not lead.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Trouble {
-    division: Option<Arc<Division>>,
-    /// The seconds of the queue at a vertex.
-    queues: SortedMap<u32, u16>,
-    /// For each stop, the metres of the detour from each vertex. Empty if none has one.
-    detours: SortedMap<Place, Arc<[u16]>>,
-    /// The first stops of the open tasks, and what holds up all robots alike.
-    firsts: SortedSet<Place>,
-    shared: Holdups,
+    floor: Option<Surveyed>,
+    /// For each stop, what is added to the way from each vertex. Empty if nothing is.
+    ways: SortedMap<Place, Arc<[Added]>>,
+    /// The stops whose ways were searched with older queues.
+    stale: SortedSet<Place>,
+    /// Counts the changes of the ways that robots should hear of at once.
+    edition: u64,
+    holdups: Option<Arc<Holdups>>,
+}
+
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+struct Surveyed {
+    division: Arc<Division>,
+    queues: Queues,
+    /// The queues with which ways are searched, and when they were taken.
+    searched: (Queues, Time),
+}
+
+impl Surveyed {
+    fn holds_up_ways(&self) -> bool {
+        self.division.has_bars() || self.searched.0.are_on_ways()
+    }
+
+    fn vertex_for(&self, stop: Place) -> Option<u32> {
+        self.division.rules().vertex_for(stop.point()?)
+    }
+
+    fn wait_at(&self, stop: Place) -> u16 {
+        self.vertex_for(stop).map_or(0, |vertex| self.queues.at(vertex))
+    }
 }
 
 impl Trouble {
-    /// Whether the floor can hold up no robot.
+    /// Whether the floor holds up no robot.
     pub(super) fn is_none(&self) -> bool {
-        self.queues.is_empty() && !self.has_bars()
+        let is_free = |floor: &Surveyed| floor.queues.is_empty() && !floor.holds_up_ways();
+        self.floor.as_ref().is_none_or(is_free)
     }
 
     pub(super) fn has_bars(&self) -> bool {
-        self.division.as_ref().is_some_and(|division| division.has_bars())
+        self.floor.as_ref().is_some_and(|floor| floor.division.has_bars())
     }
 
-    /// Takes the findings of a survey. Returns whether there are other detours now.
-    pub(super) fn see(&mut self, division: Option<&Arc<Division>>, queues: SortedMap<u32, u16>) -> bool {
-        let (had_bars, is_new) = (self.has_bars(), division != self.division.as_ref());
-        if is_new {
-            self.division = division.cloned();
-            self.detours.clear();
+    pub(super) const fn holdups(&self) -> Option<&Arc<Holdups>> {
+        self.holdups.as_ref()
+    }
+
+    pub(super) const fn edition(&self) -> u64 {
+        self.edition
+    }
+
+    /// Takes the findings of a survey. Returns whether other lanes are barred now.
+    pub(super) fn see(&mut self, found: Option<(Arc<Division>, Queues)>, now: Time) -> bool {
+        let (had_bars, before) = (self.has_bars(), self.floor.take());
+        let is_new = before.as_ref().map(|it| &it.division) != found.as_ref().map(|(division, _)| division);
+        if let Some((division, queues)) = found {
+            let is_kept = |(known, at): &(Queues, Time)| {
+                !is_new && (now.since(*at) < WAYS_PERIOD || known.are_on_ways_as(&queues))
+            };
+            let searched = before.map(|it| it.searched).filter(is_kept).unwrap_or_else(|| {
+                self.stale = self.ways.keys().copied().collect();
+                (queues.clone(), now)
+            });
+            self.floor = Some(Surveyed {
+                division,
+                queues,
+                searched,
+            });
         }
-        self.queues = queues;
-        if is_new || self.is_none() {
-            (self.firsts, self.shared) = Default::default();
+        if is_new || !self.floor.as_ref().is_some_and(Surveyed::holds_up_ways) {
+            self.edition += u64::from(!self.ways.is_empty() || (is_new && self.has_bars()));
+            (self.ways, self.stale) = Default::default();
+        }
+        if self.is_none() {
+            self.holdups = None;
         }
         is_new && (had_bars || self.has_bars())
     }
 
-    /// Measures for the `open` tasks, and for the `held` ones that the plan may move. Keeps the `most` holdups of each kind.
-    pub(super) fn measure(&mut self, open: &[&Task], held: &[&Task], most: usize) {
-        let Some(division) = self.division.clone() else {
+    /// Measures for the `most` first of these `stops`, and for robots that set out from these `starts`.
+    pub(super) fn measure(&mut self, stops: &[Place], starts: impl Iterator<Item = Place>, most: usize) {
+        self.search_ways(stops, most);
+        let Some(floor) = &self.floor else { return };
+        let queue = |stop: &Place| (*stop, floor.queues.metres([0, floor.wait_at(*stop)]));
+        let queues = stops.iter().map(queue).filter(|(_, metres)| *metres > 0);
+        let holdups = Holdups::new(Arc::new(self.table(floor, starts)), queues.take(most).collect());
+        // Plans compare the addresses first.
+        if holdups != self.holdups {
+            self.holdups = holdups;
+        }
+    }
+
+    fn search_ways(&mut self, stops: &[Place], most: usize) {
+        let Some(floor) = self.floor.as_ref().filter(|floor| floor.holds_up_ways()) else {
             return;
         };
-        if division.has_bars() {
-            // Only the way to a first stop depends on the robot.
-            let firsts = open.iter().chain(held).map(|task| &task.stops()[0]);
-            let later = open.iter().chain(held).flat_map(|task| &task.stops()[1..]);
-            self.find_detours(&division, firsts.chain(later).map(|stop| stop.place));
-        }
-        let mut shared = Holdups::default();
-        for stops in open.iter().map(|task| task.stops()) {
-            for leg in stops.windows(2).map(|pair| (pair[0].place, pair[1].place)) {
-                if shared.legs.len() < most && self.has_detours(leg.1) && !shared.legs.contains_key(&leg) {
-                    shared.legs.extend(
-                        self.detour(self.vertex_near(leg.0), leg.1)
-                            .map(|metres| (leg, metres)),
-                    );
-                }
-            }
-            for stop in stops.iter().filter(|_| !self.queues.is_empty()) {
-                let queue = vertex_for(&division, stop.place).and_then(|vertex| self.queues.get(&vertex));
-                if shared.queues.len() < most {
-                    shared.queues.extend(queue.map(|seconds| (stop.place, *seconds)));
-                }
-            }
-        }
-        let firsts = open.iter().map(|task| task.stops()[0].place);
-        let firsts: SortedSet<Place> = firsts.filter(|stop| self.has_detours(*stop)).collect();
-        (self.firsts, self.shared) = (firsts.into_iter().take(most).collect(), shared);
-    }
-
-    fn find_detours(&mut self, division: &Division, stops: impl Iterator<Item = Place>) {
-        let mut known = core::mem::take(&mut self.detours);
-        let mut searches = (VERTICES / division.vertex_count()).max(1);
-        for stop in stops {
-            if self.detours.len() == Holdups::MOST {
-                break;
-            }
-            if let Some(detours) = known.remove(&stop) {
-                self.detours.insert(stop, detours);
-            } else if searches > 0 && !self.detours.contains_key(&stop) {
+        // The next task may have a former stop again.
+        let (mut known, was_stale) = (core::mem::take(&mut self.ways), !self.stale.is_empty());
+        let former: Vec<Place> = known
+            .keys()
+            .copied()
+            .filter(|stop| !stops.contains(stop))
+            .collect();
+        let mut searches = (VERTICES / floor.division.vertex_count()).max(1);
+        for &stop in stops.iter().chain(&former).take(most) {
+            let mut ways = known.remove(&stop);
+            if searches > 0 && (self.stale.remove(&stop) || ways.is_none()) {
                 searches -= 1;
-                let detours = vertex_for(division, stop).map(|goal| division.detours_to(goal));
-                let detours = detours.filter(|detours| detours.iter().any(|metres| *metres > 0));
-                self.detours.insert(stop, detours.unwrap_or_default().into());
+                let found = floor
+                    .vertex_for(stop)
+                    .map(|goal| floor.searched.0.added_to(goal, &floor.division));
+                let found = found.filter(|found| found.iter().any(|added| *added != [0; 2]));
+                ways = Some(found.unwrap_or_default().into());
             }
+            self.ways.extend(ways.map(|ways| (stop, ways)));
         }
-        // The next task may have one of these stops again.
-        let room = Holdups::MOST - self.detours.len();
-        self.detours.extend(known.into_iter().take(room));
+        self.stale.retain(|stop| self.ways.contains_key(stop));
+        self.edition += u64::from(was_stale && self.stale.is_empty());
     }
 
-    fn has_detours(&self, stop: Place) -> bool {
-        self.detours.get(&stop).is_some_and(|detours| !detours.is_empty())
-    }
-
-    /// The metres that the way to `stop` is longer than on an empty floor, if it is known to be.
-    fn detour(&self, from: Option<u32>, stop: Place) -> Option<u16> {
-        let detours = self.detours.get(&stop).filter(|detours| !detours.is_empty())?;
-        Some(detours[from? as usize]).filter(|metres| *metres > 0)
-    }
-
-    fn vertex_near(&self, place: Place) -> Option<u32> {
-        self.division.as_ref()?.vertex_near(place)
-    }
-
-    /// Whether any open task is held up for any robot.
-    pub(super) fn holds_up(&self) -> bool {
-        !(self.firsts.is_empty() && self.shared.is_empty())
-    }
-
-    /// What holds up a robot that sets out `from` there.
-    pub(super) fn holdups(&self, from: Place) -> Holdups {
-        let from = self.vertex_near(from);
-        let approach = |stop: &Place| Some((*stop, self.detour(from, *stop)?));
-        Holdups {
-            approaches: self.firsts.iter().filter_map(approach).collect(),
-            ..self.shared.clone()
+    fn table(&self, floor: &Surveyed, starts: impl Iterator<Item = Place>) -> WayTable {
+        if self.ways.values().all(|ways| ways.is_empty()) {
+            return WayTable::default();
         }
+        let row = |from: Place| {
+            let vertex = floor.division.vertex_near(from);
+            let metres = |ways: &Arc<[Added]>| floor.searched.0.metres(added(ways, vertex));
+            let row: Vec<u16> = self.ways.values().map(metres).collect();
+            (
+                from,
+                if row.iter().all(|metres| *metres == 0) {
+                    Vec::new()
+                } else {
+                    row
+                },
+            )
+        };
+        let places: SortedSet<Place> = self.ways.keys().copied().chain(starts).collect();
+        WayTable {
+            stops: self.ways.keys().copied().collect(),
+            rows: places.into_iter().map(row).collect(),
+        }
+    }
+
+    /// The parts of what holds up a robot on its way `from` there through these `stops`.
+    pub(super) fn explain(&self, mut from: Place, stops: &[Stop], travel: &mut HeldUp<'_>) -> Holdup {
+        let mut sum = Holdup::default();
+        let Some(floor) = &self.floor else { return sum };
+        for stop in stops.iter().map(|stop| stop.place) {
+            if !from.is_at(stop) {
+                let ways = travel.stand_in_for(stop).and_then(|stop| self.ways.get(&stop));
+                let [detour, seconds] =
+                    added(ways.map_or(&[], |ways| ways), floor.division.vertex_near(from));
+                sum.detour += u32::from(detour);
+                sum.queue += u32::from(seconds) + u32::from(floor.wait_at(stop));
+            }
+            from = stop;
+        }
+        sum
     }
 }
 
-fn vertex_for(division: &Division, stop: Place) -> Option<u32> {
-    division.rules().vertex_for(stop.point()?)
-}
-
-/// Distances with the detours. Queues are left out: the plan would take a task from the robot whose turn is next.
-pub(super) struct Around<'a> {
-    travel: &'a mut dyn Travel,
-    trouble: &'a Trouble,
-    /// The search asks for the same few places again and again.
-    vertices: SortedMap<Place, Option<u32>>,
-}
-
-impl<'a> Around<'a> {
-    pub(super) fn new(travel: &'a mut dyn Travel, trouble: &'a Trouble) -> Self {
-        Around {
-            travel,
-            trouble,
-            vertices: SortedMap::new(),
-        }
-    }
-}
-
-impl Travel for Around<'_> {
-    fn distance(&mut self, from: Place, to: Place) -> Option<f64> {
-        let metres = self.travel.distance(from, to)?;
-        if !self.trouble.has_detours(to) {
-            return Some(metres);
-        }
-        let vertex = self
-            .vertices
-            .entry(from)
-            .or_insert_with(|| self.trouble.vertex_near(from));
-        Some(metres + self.trouble.detour(*vertex, to).map_or(0.0, f64::from))
-    }
-
-    fn check(&self, place: Place) -> Result<(), PlaceError> {
-        self.travel.check(place)
-    }
-
-    fn path(&mut self, from: Place, to: Place) -> Option<Vec<Point>> {
-        self.travel.path(from, to)
-    }
-
-    fn paths(&mut self, from: Place, to: Place) -> Option<Vec<Vec<Point>>> {
-        self.travel.paths(from, to)
-    }
-
-    fn prepare(&mut self, place: Place) {
-        self.travel.prepare(place);
-    }
+fn added(ways: &[Added], from: Option<u32>) -> Added {
+    from.and_then(|from| ways.get(from as usize))
+        .copied()
+        .unwrap_or_default()
 }

@@ -132,7 +132,7 @@ impl Distributed {
         if !changed.is_empty() {
             changed.iter().for_each(|task| self.consensus.close(*task));
             // A choice that outlasted this would keep the job with the former standing.
-            self.consensus.think(cx.now.time, cx.travel);
+            self.consensus.think(cx.now.time, &mut cx.travel);
             self.agenda.look_at(changed);
         }
         self.agenda.stir(cx);
@@ -169,7 +169,7 @@ impl Distributed {
     pub(super) fn think(&mut self, robot: Option<&mut (dyn Robot + '_)>, cx: &mut Context<'_>) {
         let Some(robot) = robot else {
             self.agenda.take_to_look_at();
-            self.consensus.think(cx.now.time, cx.travel);
+            self.consensus.think(cx.now.time, &mut cx.travel);
             return;
         };
         let now = cx.now.time;
@@ -181,7 +181,7 @@ impl Distributed {
         if self.bidding.set_only_critical(robot.takes_only_critical()) {
             // The prices of the critical tasks change too, by the way back to the charger.
             self.board.iter().for_each(|(task, _)| self.consensus.close(task));
-            self.consensus.think(now, cx.travel);
+            self.consensus.think(now, &mut cx.travel);
             self.agenda.look_at_all(&self.board);
         }
         for task in self.agenda.take_to_look_at() {
@@ -191,9 +191,12 @@ impl Distributed {
             self.look_at(task, robot, cx);
         }
         self.see_claims(robot, cx);
+        if self.bidding.see_holdups(cx.travel.holdups()) {
+            self.consensus.remeasure(&mut cx.travel);
+        }
         if self.bidding.takes_plan(cx) {
             let plan = robot.plan(cx);
-            self.consensus.rebase(plan, cx.travel);
+            self.consensus.rebase(plan, &mut cx.travel);
         }
         let room = if self.holds_back { 0 } else { room };
         // Who is advised does its part, and no more than one task that nobody else came for.
@@ -201,7 +204,7 @@ impl Distributed {
         self.consensus
             .set_limit(room.min(most.unwrap_or(cx.config.limits.bundle)));
         self.consensus.set_bound(robot.waits_for_team());
-        self.consensus.think(now, cx.travel);
+        self.consensus.think(now, &mut cx.travel);
         self.claim_what_is_settled(robot, cx);
         let idle = room > 0 && self.bidding.claimed().is_empty() && self.consensus.choices().next().is_none();
         if room > 0 && robot.has_time_to_charge(cx.now.utc) && self.consensus.choices().next().is_none() {
@@ -344,7 +347,7 @@ impl Distributed {
         for (task, submitted) in able {
             let standing = cx.standing(task, *submitted);
             let job = robot.job(u32::MAX, task, &standing, cx);
-            let job = job.filter(|job| plan.best_insertion(job, cx.travel) == Err(Decline::Battery));
+            let job = job.filter(|job| plan.best_insertion(job, &mut cx.travel) == Err(Decline::Battery));
             if job.is_some_and(|job| robot.charge_for(&job, cx)) {
                 return;
             }

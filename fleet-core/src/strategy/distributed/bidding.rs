@@ -1,11 +1,13 @@
 //! What a robot minds of the tasks that it bids for.
 
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::board::Post;
 use crate::context::Context;
 use crate::epoch::Epoch;
 use crate::health::Restriction;
+use crate::holdup::Holdups;
 use crate::ids::TaskId;
 use crate::message::briefing::Briefing;
 use crate::sorted::{SortedMap, SortedSet};
@@ -44,6 +46,7 @@ pub(super) struct Bidding {
     restriction: Restriction,
     /// And the briefing.
     briefing: Briefing,
+    holdups: Option<Arc<Holdups>>,
     /// When its plan was last looked at; never if it is another since.
     planned: Option<Time>,
     /// Since when it has nothing to do, and what it may take therefore, whoever it was left to.
@@ -173,10 +176,24 @@ impl Bidding {
 
     /// Takes the robot's briefing. If that is news, returns the one before.
     pub(super) fn brief(&mut self, briefing: &Briefing) -> Option<Briefing> {
-        if briefing.holdups != self.briefing.holdups {
-            self.planned = None;
-        }
         (*briefing != self.briefing).then(|| core::mem::replace(&mut self.briefing, briefing.clone()))
+    }
+
+    /// Forgets all but the holdups, with which the open tasks stay measured.
+    pub(super) fn clear(&mut self) {
+        *self = Bidding {
+            holdups: self.holdups.take(),
+            ..Bidding::default()
+        };
+    }
+
+    /// Returns whether the ways are held up otherwise than at the last call. The plan is then to be looked at.
+    pub(super) fn see_holdups(&mut self, holdups: Option<&Arc<Holdups>>) -> bool {
+        let has_changed = self.holdups.as_ref() != holdups;
+        if has_changed {
+            (self.holdups, self.planned) = (holdups.cloned(), None);
+        }
+        has_changed
     }
 
     /// The standing of a task, or the one that it has inherited.

@@ -398,7 +398,7 @@ impl Cells {
             if beacon.passes.contains(&task) {
                 continue;
             }
-            let Some(far) = way(cx.travel, beacon.place, first) else {
+            let Some(far) = way(cx.travel.map(), beacon.place, first) else {
                 continue;
             };
             let asked = far + beacon.price.value();
@@ -412,7 +412,7 @@ impl Cells {
 
 /// How far it is, infinite if there is no way.
 fn metres(from: Place, to: Place, cx: &mut Context<'_>) -> f64 {
-    way(cx.travel, from, to).unwrap_or(f64::INFINITY)
+    way(cx.travel.map(), from, to).unwrap_or(f64::INFINITY)
 }
 
 fn mean(spans: impl Iterator<Item = Duration>) -> f64 {

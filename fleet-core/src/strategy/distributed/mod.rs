@@ -173,9 +173,9 @@ impl Distributed {
     /// Its robot wants nothing any more: others decide. What it knows is kept for the next time.
     fn rest(&mut self, cx: &mut Context<'_>) {
         self.consensus.set_limit(0);
-        self.consensus.think(cx.now.time, cx.travel);
+        self.consensus.think(cx.now.time, &mut cx.travel);
         self.consensus.claim(Vec::new());
-        self.bidding = Bidding::default();
+        self.bidding.clear();
         self.advice = Advice::default();
         self.agenda.look_at(self.board.iter().map(|(task, _)| task));
         self.send_news(cx);

@@ -1,8 +1,11 @@
 //! What the robot does about a briefing: it gives back what would only wait, and moves up what has become urgent.
 
+use alloc::sync::Arc;
+
 use super::super::tasks::Held;
 use super::Work;
 use crate::context::Context;
+use crate::holdup::Holdups;
 use crate::ids::NodeId;
 use crate::message::Forfeit;
 use crate::message::briefing::Briefing;
@@ -11,6 +14,10 @@ use crate::time::Time;
 impl Work {
     pub(in super::super) const fn briefing(&self) -> &Briefing {
         self.briefed.get()
+    }
+
+    pub(in super::super) const fn holdups(&self) -> Option<&Arc<Holdups>> {
+        self.briefed.holdups()
     }
 
     pub(in super::super) fn take_briefing(

@@ -56,7 +56,7 @@ impl Work {
         if self.charging.comes_first() {
             // Many chargers stop just short of a full battery.
             self.replan(cx);
-            if !self.plan.schedule().strands(0.0, cx.travel) {
+            if !self.plan.schedule().strands(0.0, &mut cx.travel) {
                 self.charging.put_tasks_first();
             }
         }

@@ -97,7 +97,7 @@ impl Work {
             &task,
             stops_done as usize,
             &standing,
-            cx.travel,
+            &mut cx.travel,
         );
         self.replan(cx);
         if !job.is_some_and(|job| self.plan.add_begun(task.id(), &job, cx)) {

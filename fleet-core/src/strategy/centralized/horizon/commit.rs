@@ -16,6 +16,8 @@ use crate::travel::way;
 /// A robot gets this many tasks at a time. From 3 to 6, routes hardly differ. With fewer, a lost message leaves a robot
 /// waiting. With more, many awards are called back.
 pub(super) const NEXT: usize = 6;
+/// While tasks wait outside the plan, a robot gets one whose way is held up only among this many. So a queue soon gets fewer.
+const HELD_UP: usize = 2;
 
 impl Horizon {
     /// Commits the next tasks of each route, whose times are in `timed`. Returns whether a task is put off.
@@ -73,15 +75,18 @@ impl Horizon {
         cx: &mut Context<'_>,
     ) -> (usize, bool) {
         let rate = self.arrivals.rate(work.robots.len(), cx.now.time);
-        let (mut place, mut next, mut cut) = (schedule.start().place, 0, None);
+        let (mut place, mut next, mut cut, mut most) = (schedule.start().place, 0, None, NEXT);
         for (before, visit) in schedule.visits().filter(|visit| visit.last).enumerate() {
             let from = core::mem::replace(&mut place, visit.place);
             let Some(record) = timed.task(visit.key).and_then(|task| facts.record(task.id())) else {
                 continue;
             };
             let task = &record.task;
+            if self.plan.has_backlog() && cx.travel.added_within(task) > 0.0 {
+                most = most.min(before.max(HELD_UP));
+            }
             // Short tasks would be done before the next ones arrive.
-            let is_soon = before < NEXT || visit.end <= cx.now.utc + cx.config.commit;
+            let is_soon = before < most || visit.end <= cx.now.utc + cx.config.commit;
             // No task stays open beside an idle robot: that one may know better than the plan, and bid for it.
             if is_soon
                 || idle
@@ -93,7 +98,7 @@ impl Horizon {
             let long = long_trip(task, &self.peers.standing(record, facts, cx), rate, cx);
             let long = long.filter(|_| !work.held.contains_key(&task.id()));
             let mut is_long =
-                |long| way(cx.travel, from, task.stops()[0].place).is_some_and(|trip| trip > long);
+                |long| way(&mut cx.travel, from, task.stops()[0].place).is_some_and(|trip| trip > long);
             // The robot drives as far as its last task that cannot wait in any case.
             cut = long.and_then(|long| cut.or_else(|| is_long(long).then_some(before)));
         }

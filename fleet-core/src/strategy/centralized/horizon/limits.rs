@@ -106,6 +106,6 @@ impl Limits {
 fn has_no_way(member: &Member, task: TaskId, facts: &Facts, cx: &mut Context<'_>) -> bool {
     facts.record(task).is_some_and(|record| {
         let stops = record.task.stops().iter().map(|stop| stop.place);
-        resource::is_barred(&cx.config.resources, member.robot(), stops, cx.travel)
+        resource::is_barred(&cx.config.resources, member.robot(), stops, cx.travel.map())
     })
 }

@@ -53,6 +53,8 @@ pub(super) struct Horizon {
     held: SortedMap<TaskId, RobotId>,
     /// The mean seconds of a planned task, with the way to it.
     pace: OrderedFloat<f64>,
+    /// The edition of the holdups on the ways that the plan was made with.
+    ways: u64,
     peers: Peers,
     arrivals: Arrivals,
     limits: Limits,

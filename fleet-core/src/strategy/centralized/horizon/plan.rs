@@ -92,6 +92,10 @@ impl Plan {
         self.routes.iter().map(route).collect()
     }
 
+    pub(super) const fn has_backlog(&self) -> bool {
+        self.has_backlog
+    }
+
     pub(super) fn has_robot(&self, robot: RobotId) -> bool {
         self.routes.contains_key(&robot)
     }

@@ -13,6 +13,7 @@ use crate::ledger::TaskRecord;
 use crate::membership::Member;
 use crate::pricing::OwnPrices;
 use crate::sorted::{SortedMap, SortedSet};
+use crate::task::Task;
 
 /// A route is filled up to this many tasks. From 8 to 18, routes hardly differ. The work of a revision grows with it.
 const DEPTH: usize = 12;
@@ -29,7 +30,7 @@ impl Horizon {
         let depth = DEPTH.min(cx.config.limits.plan);
         self.search.stir(self.limits.tidy(facts, cx.now.time));
         self.peers.regroup(work, facts, cx);
-        let routes = self.kept_routes(work, depth, cx);
+        let routes = self.kept_routes(work, depth, facts, cx);
         let robots = self.robots_in_plan(work, &routes, depth, facts, cx);
         let prices = facts.prices.by_task();
         let in_plan = |record: &TaskRecord| {
@@ -49,6 +50,14 @@ impl Horizon {
             cx.now.utc,
         );
         backlog.expect(self.arrivals.rate(robots.len(), cx.now.time), NEXT / 2);
+        // If the routes have room for all tasks, there is nothing to choose.
+        if let Some(division) = facts
+            .floor
+            .division()
+            .filter(|_| backlog.exceeds_routes(work.held.len()))
+        {
+            backlog.mind_traffic(division.turning_way(), |task| cx.travel.added_within(task));
+        }
         let snapshot = Snapshot {
             now: cx.now.utc,
             objective: backlog.objective_of_plan(work.held.len()).breaking_ties(),
@@ -61,7 +70,7 @@ impl Horizon {
     }
 
     /// Returns the routes of the last plan with what is still to be done. A task that another robot took goes to that one.
-    fn kept_routes(&mut self, work: &Work<'_>, depth: usize, cx: &Context<'_>) -> Routes {
+    fn kept_routes(&mut self, work: &Work<'_>, depth: usize, facts: &Facts, cx: &mut Context<'_>) -> Routes {
         let is_new = |task: &TaskId, robot: &RobotId| self.held.get(task) != Some(robot);
         let taken = work
             .held
@@ -74,11 +83,14 @@ impl Horizon {
             }
             self.search.stir([*robot]);
         }
-        let open: SortedSet<TaskId> = work
-            .open
-            .iter()
-            .map(|record| record.task.id())
-            .filter(|task| self.plan.robot_of(*task).is_some())
+        // A task that was chosen before its way had a queue must compete with the backlog again.
+        let edition = core::mem::replace(&mut self.ways, facts.trouble.edition());
+        let chooses_anew = edition != self.ways && self.plan.has_backlog();
+        let open = work.open.iter().map(|record| &*record.task);
+        let open: SortedSet<TaskId> = open
+            .filter(|task| self.plan.robot_of(task.id()).is_some())
+            .filter(|task| !(chooses_anew && cx.travel.added_within(task) > 0.0))
+            .map(Task::id)
             .collect();
         let longest = room_for(depth as f64, cx);
         let keeps = |task, robot, kept| match work.held.get(&task) {

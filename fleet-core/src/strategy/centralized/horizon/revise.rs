@@ -38,16 +38,16 @@ impl Horizon {
     ) -> Rest {
         let was_draft = self.search.is_draft();
         let (snapshot, backlog) = self.resume(work, facts, market, cx);
-        let mut plan = snapshot.clone().into_plan(cx.travel);
+        let mut plan = snapshot.clone().into_plan(&mut cx.travel);
         plan.forget_unheld();
         price_turns(&mut plan, work, facts);
-        let mut extension = plan.extend(&backlog, cx.travel);
+        let mut extension = plan.extend(&backlog, &mut cx.travel);
 
         // What fits at the end of no route may fit between other tasks.
         let has_more_homeless = extension.homeless.len() > GROUP.1 && facts.sells();
         extension.homeless.truncate(GROUP.1);
-        plan.admit(&extension.homeless, cx.travel);
-        let changes = plan.replan(cx.now.utc, &mut Rounds(0), cx.travel);
+        plan.admit(&extension.homeless, &mut cx.travel);
+        let changes = plan.replan(cx.now.utc, &mut Rounds(0), &mut cx.travel);
         let mut changed = core::mem::take(&mut extension.robots);
         changed.extend(changes.iter().filter_map(|change| change.to));
         let tried: SortedSet<&TaskId> = self.plan.auctioned().iter().collect();
@@ -69,7 +69,7 @@ impl Horizon {
         );
         let size = plan.tasks().count();
         if work.len() > size && plan.schedules().any(|(_, schedule)| schedule.is_empty()) {
-            plan.extend(&backlog, cx.travel); // the search may have taken a robot's last task
+            plan.extend(&backlog, &mut cx.travel); // the search may have taken a robot's last task
         }
 
         let mut routes = plan.routes();

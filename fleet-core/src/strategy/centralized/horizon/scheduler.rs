@@ -61,6 +61,7 @@ impl Scheduler {
             snapshot,
             unsearched,
             effort,
+            holdups: cx.travel.holdups().cloned(),
         })));
         pending
     }

@@ -110,7 +110,7 @@ impl Search {
             if !effort.is_draft && self.used_until > cx.now.time + ADVANCE {
                 return;
             }
-            let (searched, rounds) = plan.search_around(middle, effort, cx.travel);
+            let (searched, rounds) = plan.search_around(middle, effort, &mut cx.travel);
             for robot in searched {
                 self.draft.remove(&robot);
                 self.unsearched.remove(&robot);

@@ -11,7 +11,7 @@ use crate::message::Activity;
 use crate::place::Place;
 use crate::robot::Robot;
 use crate::time::UtcTime;
-use crate::travel::{Euclidean, way};
+use crate::travel::{Euclidean, Travel, way};
 
 impl Facts {
     /// If the robot `member` works at a stop of `task`: the place of the stop, and how much of the work there is done.
@@ -90,7 +90,7 @@ pub(super) fn when_free(
     if let Some(battery) = robot.battery().filter(|_| !docks.contains(&free.0)) {
         let (here, seconds) = (robot.pose().place, free.1.since(cx.now.utc).as_secs_f64());
         // A robot that drives is beside the map's ways for moments. Without any distance, no charge is counted on.
-        let metres = way(cx.travel, here, free.0).or_else(|| way(&mut Euclidean, here, free.0));
+        let metres = way(&mut cx.travel, here, free.0).or_else(|| way(&mut Euclidean, here, free.0));
         let level = metres.map_or(0.0, |metres| battery.level_after(battery.energy(metres, seconds)));
         // The level is always from 0 to 1.
         let _ = robot.charged(level);

@@ -76,7 +76,7 @@ impl Market {
         let epoch = sale.highest_epoch;
         if let Some(sale) = self.lots.get_mut(lot) {
             let explanation = explain(sale, epoch, offer, facts, cx.now.time);
-            sale.holdups = holdups(&explanation, facts);
+            sale.holdups = holdups(&explanation, facts, cx);
             sale.explanation = Some(Box::new(explanation));
         }
         self.lots.offered(robot);
@@ -372,15 +372,17 @@ fn explain(sale: &Bidding, epoch: Epoch, offer: Offer, facts: &Facts, now: Time)
 }
 
 /// The bidders that the floor holds up.
-fn holdups(award: &Awarded, facts: &Facts) -> Vec<(RobotId, Holdup)> {
-    let Some(record) = facts.record(award.task).filter(|_| facts.trouble.holds_up()) else {
+fn holdups(award: &Awarded, facts: &Facts, cx: &mut Context<'_>) -> Vec<(RobotId, Holdup)> {
+    let Some(record) = facts
+        .record(award.task)
+        .filter(|_| facts.trouble.holdups().is_some())
+    else {
         return Vec::new();
     };
-    let stops = || record.task.stops().iter().map(|stop| stop.place);
     let all = award
         .bids
         .iter()
-        .map(|(robot, _)| (*robot, facts.holdups(*robot).of(stops())));
+        .map(|(robot, _)| (*robot, facts.holdup(*robot, &record.task, cx)));
     all.filter(|(_, holdup)| *holdup != Holdup::default()).collect()
 }
 

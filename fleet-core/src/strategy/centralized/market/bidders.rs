@@ -12,6 +12,7 @@ use crate::membership::Member;
 use crate::sorted::{Sort, SortedSet};
 use crate::task::Task;
 use crate::time::Time;
+use crate::travel::Travel;
 
 /// While there is work that robots do not know of, this many are asked for a planned task. The others would often win by
 /// what they do not know, and each bid costs messages. Up to 3, routes hardly differ.

@@ -1,0 +1,215 @@
+//! How long robots must expect to wait at each gate, and what that and the barred lanes add to the ways to a stop.
+
+use alloc::collections::BinaryHeap;
+use alloc::sync::Arc;
+use alloc::vec;
+use alloc::vec::Vec;
+use core::cmp::Reverse;
+use core::hash::{Hash, Hasher};
+use core::time::Duration;
+
+use super::layout::{Gate, Layout};
+use crate::ids::RobotId;
+use crate::movement::division::Division;
+use crate::movement::roadmap::{Floor, Lane, Roadmap};
+use crate::sorted::SortedMap;
+
+/// A wait counts in steps of this many seconds, since each change makes robots choose anew.
+const STEP: f64 = 5.0;
+/// No wait counts as more seconds. A longer one comes from a blockage, and says nothing of how long that will last.
+const LONGEST: f64 = 300.0;
+/// The mean wait follows the present one within about this many seconds.
+const MEMORY: f64 = 60.0;
+
+/// Seconds of waiting.
+#[derive(Clone, Default, Debug)]
+pub(super) struct Waits {
+    /// How long each robot has stood before its next gate.
+    robots: SortedMap<RobotId, (Gate, f64)>,
+    /// At each gate: now, and in the recent mean.
+    gates: SortedMap<Gate, [f64; 2]>,
+}
+
+/// What a survey has found of the gates.
+#[derive(Clone, Debug)]
+pub(crate) struct Queues {
+    layout: Arc<Layout>,
+    /// Seconds for the robots that work in a gate, and for those that pass it.
+    at_stops: SortedMap<Gate, u16>,
+    on_ways: SortedMap<Gate, u16>,
+    /// The centimetres that robots drive in a second, in the mean.
+    speed: u32,
+}
+
+/// What is added to one way: metres of detour, and seconds of waiting.
+pub(crate) type Added = [u16; 2];
+
+/// The centimetres of a way, and its seconds of waiting.
+type Found = (u64, u16);
+
+impl Waits {
+    /// Takes the robots, each with the gate `ahead` of it, and whether it stands. This time has `passed` since the last call.
+    ///
+    /// A newcomer must expect to wait as long as the robot that has waited longest (Ibrahim and Whitt 2009, "Real-time delay
+    /// estimation based on delay history").
+    pub(super) fn note(
+        &mut self,
+        ahead: impl Iterator<Item = (RobotId, Option<Gate>, bool)>,
+        passed: Duration,
+    ) {
+        let before = core::mem::take(&mut self.robots);
+        self.gates.values_mut().for_each(|[now, _]| *now = 0.0);
+        for (robot, gate, stands) in ahead {
+            let known = before.get(&robot).copied();
+            // A robot in a crowd can lose its way for moments.
+            let Some(gate) = gate.or(known.filter(|_| stands).map(|(gate, _)| gate)) else {
+                continue;
+            };
+            let more = if stands { passed.as_secs_f64() } else { 0.0 };
+            let waited = known
+                .filter(|(its, _)| *its == gate)
+                .map_or(0.0, |(_, waited)| waited + more);
+            self.robots.insert(robot, (gate, waited));
+            let [now, _] = self.gates.entry(gate).or_default();
+            *now = now.max(waited).min(LONGEST);
+        }
+        let share = (passed.as_secs_f64() / MEMORY).min(1.0);
+        self.gates.retain(|_, [now, mean]| {
+            *mean += share * (*now - *mean);
+            now.max(*mean) > 0.1
+        });
+    }
+
+    /// For robots of this `speed`. A way is planned minutes ahead, so only the mean counts for it.
+    pub(super) fn queues(&self, layout: Arc<Layout>, speed: f64) -> Queues {
+        let in_steps = |(gate, seconds): (Gate, f64)| {
+            (seconds >= STEP).then(|| (gate, (libm::floor(seconds / STEP) * STEP) as u16))
+        };
+        let passed = self
+            .gates
+            .iter()
+            .filter(|(gate, _)| !matches!(gate, Gate::Stop(_)));
+        let at_stops = self
+            .gates
+            .iter()
+            .map(|(gate, [now, mean])| (*gate, now.max(*mean)));
+        Queues {
+            layout,
+            at_stops: at_stops.filter_map(in_steps).collect(),
+            on_ways: passed
+                .map(|(gate, [_, mean])| (*gate, *mean))
+                .filter_map(in_steps)
+                .collect(),
+            speed: (speed * 100.0) as u32,
+        }
+    }
+}
+
+impl Queues {
+    pub(crate) fn is_empty(&self) -> bool {
+        self.at_stops.is_empty()
+    }
+
+    /// Whether a robot can have to wait on its way to a stop.
+    pub(crate) fn are_on_ways(&self) -> bool {
+        !self.on_ways.is_empty()
+    }
+
+    pub(crate) fn are_on_ways_as(&self, other: &Queues) -> bool {
+        self.on_ways == other.on_ways
+    }
+
+    /// The seconds of waiting to work at `vertex`.
+    pub(crate) fn at(&self, vertex: u32) -> u16 {
+        self.at_stops.get(&self.layout[vertex].gate).copied().unwrap_or(0)
+    }
+
+    /// A detour and a wait together, as metres.
+    pub(crate) fn metres(&self, [detour, seconds]: Added) -> u16 {
+        narrow(u64::from(detour) + self.centimetres(seconds) / 100)
+    }
+
+    /// For each vertex, what the barred lanes and the gates add to its quickest way to `goal`, but for the wait there. Nothing is
+    /// added where there is no way. It takes two searches of the roadmap.
+    pub(crate) fn added_to(&self, goal: u32, division: &Division) -> Vec<Added> {
+        let roadmap = &division.rules().roadmap;
+        let wait = |number, lane: &Lane| (!division.bars(number)).then(|| self.on_lane(lane, goal));
+        let quickest = self.search(roadmap, goal, &wait);
+        let shortest = self.search(roadmap, goal, &|_, _| Some(0));
+        let added = |(quickest, shortest): (Option<Found>, Option<Found>)| {
+            let ((length, seconds), (least, _)) = quickest.zip(shortest)?;
+            Some([narrow((length - least + 50) / 100), seconds])
+        };
+        let all = quickest.into_iter().zip(shortest);
+        all.map(|ways| added(ways).unwrap_or_default()).collect()
+    }
+
+    fn centimetres(&self, seconds: u16) -> u64 {
+        u64::from(seconds) * u64::from(self.speed)
+    }
+
+    /// The seconds at the gates that `lane` leads into, but for that of the `goal`.
+    fn on_lane(&self, lane: &Lane, goal: u32) -> u16 {
+        let gates = |vertex: u32| {
+            let zones = self.layout.zones(Floor::Vertex(vertex)).iter();
+            zones
+                .map(|(zone, _)| Gate::Zone(*zone))
+                .chain([self.layout[vertex].gate])
+        };
+        let is_new = |gate: &Gate| *gate != self.layout[goal].gate && gates(lane.from).all(|it| it != *gate);
+        let waits = gates(lane.to).filter_map(|gate| self.on_ways.get(&gate).filter(|_| is_new(&gate)));
+        waits.fold(0, |sum, seconds| sum.saturating_add(*seconds))
+    }
+
+    /// For each vertex, its quickest way to `goal`. A lane without a `wait` is barred.
+    fn search(
+        &self,
+        roadmap: &Roadmap,
+        goal: u32,
+        wait: &dyn Fn(u32, &Lane) -> Option<u16>,
+    ) -> Vec<Option<Found>> {
+        let mut ways = vec![None; roadmap.vertex_count()];
+        let mut best = vec![u64::MAX; roadmap.vertex_count()];
+        let mut open = BinaryHeap::from([Reverse((0, goal, 0_u16))]);
+        while let Some(Reverse((cost, vertex, waits))) = open.pop() {
+            if ways[vertex as usize].is_some() {
+                continue;
+            }
+            let length = cost - self.centimetres(waits);
+            ways[vertex as usize] = Some((length, waits));
+            for &number in roadmap.lanes_to(vertex) {
+                let lane = roadmap.lane(number);
+                let is_new = ways[lane.from as usize].is_none();
+                let Some(wait) = is_new.then(|| wait(number, &lane)).flatten() else {
+                    continue;
+                };
+                let waits = waits.saturating_add(wait);
+                let cost = length + (lane.length * 100.0 + 0.5) as u64 + self.centimetres(waits);
+                if cost < best[lane.from as usize] {
+                    best[lane.from as usize] = cost;
+                    open.push(Reverse((cost, lane.from, waits)));
+                }
+            }
+        }
+        ways
+    }
+}
+
+fn narrow(metres: u64) -> u16 {
+    u16::try_from(metres).unwrap_or(u16::MAX)
+}
+
+/// The layout comes with a division, which tells layouts apart.
+impl PartialEq for Queues {
+    fn eq(&self, other: &Self) -> bool {
+        (&self.at_stops, &self.on_ways, self.speed) == (&other.at_stops, &other.on_ways, other.speed)
+    }
+}
+
+impl Eq for Queues {}
+
+impl Hash for Queues {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        (&self.at_stops, &self.on_ways, self.speed).hash(state);
+    }
+}

@@ -1,0 +1,178 @@
+//! The one estimate of how long a way takes: the map's metres, and what closures and queues add to them.
+//!
+//! A plan divides these metres by the speed that its robot has measured, with stops and turns. So bids, due times and energy all
+//! follow from the same number, whoever plans.
+
+use alloc::sync::Arc;
+use alloc::vec::Vec;
+
+use ordered_float::OrderedFloat;
+
+use super::{PlaceError, Travel, way};
+use crate::holdup::Holdups;
+use crate::place::{Place, Point};
+use crate::sorted::{Sort, SortedMap};
+use crate::task::Task;
+
+/// For a place that the table lacks, the map is asked for the ways to at most this many of its places.
+const TRIES: usize = 6;
+
+/// A map whose distances include holdups. Its paths are those of the map.
+pub(crate) struct HeldUp<'a, T: ?Sized = dyn Travel + 'a> {
+    map: &'a mut T,
+    holdups: Option<Arc<Holdups>>,
+    /// The row and the column for places that the table lacks. A search asks for the same few again and again.
+    rows: SortedMap<Place, Option<usize>>,
+    columns: SortedMap<Place, Option<usize>>,
+}
+
+impl<'a, T: Travel + ?Sized> HeldUp<'a, T> {
+    pub(crate) fn new(map: &'a mut T, holdups: Option<Arc<Holdups>>) -> Self {
+        HeldUp {
+            map,
+            holdups,
+            rows: SortedMap::new(),
+            columns: SortedMap::new(),
+        }
+    }
+
+    /// The map alone, for all that asks where things are, and not how long a way takes.
+    pub(crate) const fn map(&mut self) -> &mut T {
+        self.map
+    }
+
+    pub(crate) const fn holdups(&self) -> Option<&Arc<Holdups>> {
+        self.holdups.as_ref()
+    }
+
+    /// Counts these `holdups` from now on. Returns those before.
+    pub(crate) fn replace(&mut self, holdups: Option<Arc<Holdups>>) -> Option<Arc<Holdups>> {
+        self.rows.clear();
+        self.columns.clear();
+        core::mem::replace(&mut self.holdups, holdups)
+    }
+
+    /// The stop of the table that counts for `place`.
+    pub(crate) fn stand_in_for(&mut self, place: Place) -> Option<Place> {
+        let stops = &self.holdups.as_ref()?.ways.stops;
+        position(stops, |stop| *stop, place, &mut self.columns, self.map).map(|k| stops[k])
+    }
+
+    /// The metres that holdups add between the first stop of `task` and its last.
+    pub(crate) fn added_within(&mut self, task: &Task) -> f64 {
+        let legs = task.stops().windows(2);
+        legs.map(|leg| self.added(leg[0].place, leg[1].place)).sum()
+    }
+
+    /// The metres that holdups add to a way.
+    pub(crate) fn added(&mut self, from: Place, to: Place) -> f64 {
+        // A robot that stays at a station does not queue there again.
+        let Some(Holdups { ways, queues }) = self.holdups.as_deref().filter(|_| !from.is_at(to)) else {
+            return 0.0;
+        };
+        let row = position(&ways.rows, |(place, _)| *place, from, &mut self.rows, self.map);
+        let column = position(&ways.stops, |place| *place, to, &mut self.columns, self.map);
+        let on_way = row
+            .zip(column)
+            .and_then(|(row, column)| ways.rows[row].1.get(column));
+        on_way
+            .into_iter()
+            .chain(queues.get(&to))
+            .copied()
+            .map(f64::from)
+            .sum()
+    }
+}
+
+/// Where the sorted `list` has `place`, or else the place nearest to it.
+fn position<E, T: Travel + ?Sized>(
+    list: &[E],
+    place_of: impl Fn(&E) -> Place,
+    place: Place,
+    known: &mut SortedMap<Place, Option<usize>>,
+    map: &mut T,
+) -> Option<usize> {
+    let nearest = || {
+        let straight = |k: usize| {
+            Some((
+                OrderedFloat(place_of(&list[k]).point()?.distance(place.point()?)),
+                k,
+            ))
+        };
+        let mut near: Vec<_> = (0..list.len()).filter_map(straight).collect();
+        near.order();
+        // The nearest in a straight line may be behind a wall. None is nearer on the map than in a straight line.
+        let mut best = (OrderedFloat(f64::INFINITY), near.first()?.1);
+        for (straight, k) in near.into_iter().take(TRIES) {
+            if straight < best.0 {
+                best = best.min((
+                    way(map, place, place_of(&list[k]))
+                        .unwrap_or(f64::INFINITY)
+                        .into(),
+                    k,
+                ));
+            }
+        }
+        Some(best.1)
+    };
+    match list.binary_search_by_key(&place, &place_of) {
+        Ok(k) => Some(k),
+        Err(_) if list.is_empty() => None,
+        Err(_) => *known.entry(place).or_insert_with(nearest),
+    }
+}
+
+impl<T: Travel + ?Sized> Travel for HeldUp<'_, T> {
+    #[inline]
+    fn distance(&mut self, from: Place, to: Place) -> Option<f64> {
+        let metres = self.map.distance(from, to);
+        match self.holdups.is_some() {
+            // A wrong answer of the map must stay one.
+            true => metres.filter(|it| *it >= 0.0).map(|it| it + self.added(from, to)),
+            false => metres,
+        }
+    }
+
+    fn check(&self, place: Place) -> Result<(), PlaceError> {
+        self.map.check(place)
+    }
+
+    fn path(&mut self, from: Place, to: Place) -> Option<Vec<Point>> {
+        self.map.path(from, to)
+    }
+
+    fn paths(&mut self, from: Place, to: Place) -> Option<Vec<Vec<Point>>> {
+        self.map.paths(from, to)
+    }
+
+    fn prepare(&mut self, place: Place) {
+        self.map.prepare(place);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use alloc::vec;
+
+    use super::*;
+    use crate::holdup::WayTable;
+    use crate::travel::Euclidean;
+
+    #[test]
+    fn a_place_counts_as_the_nearest_of_the_table_but_has_only_its_own_queue() {
+        let [west, east] = [0.0, 20.0].map(|x| Place::at(x, 0.0));
+        let ways = WayTable {
+            stops: vec![west, east],
+            rows: vec![(west, vec![0, 7]), (east, vec![])],
+        };
+        let holdups = Holdups::new(Arc::new(ways), [(east, 30)].into_iter().collect());
+        let mut map = Euclidean;
+        let mut travel = HeldUp::new(&mut map, holdups);
+        let mut metres = |from, to| travel.distance(Place::at(from, 0.0), Place::at(to, 0.0)).unwrap();
+        assert_eq!([metres(0.0, 20.0), metres(20.0, 0.0)], [57.0, 20.0]);
+        assert_eq!(
+            [metres(2.0, 18.0), metres(18.0, 20.0), metres(20.0, 20.0)],
+            [23.0, 32.0, 0.0]
+        );
+    }
+}
