@@ -144,7 +144,7 @@ fn urgency_wins([run]: [&Record; 1]) -> Option<String> {
     (10 * in_time < 9 * all).then(|| format!("{in_time} of {all} critical orders in time"))
 }
 
-fn nobody_is_needed([run]: [&Record; 1]) -> Option<String> {
+pub(super) fn nobody_is_needed([run]: [&Record; 1]) -> Option<String> {
     let counts = [
         ("empty batteries", run.ran_empty),
         ("stranded loads", run.stranded),

@@ -10,7 +10,7 @@ use super::watch::Watch;
 use crate::Error;
 
 /// No drawn floor takes a lone robot this long for an order and the way to its start.
-const PATIENCE: Duration = Duration::from_secs(1200);
+pub(super) const PATIENCE: Duration = Duration::from_secs(1200);
 
 /// Returns the seconds from setting out at each place to the end of its task.
 pub(super) fn seconds(lone: &Simulation, trips: &[(Place, &Task)]) -> Result<Vec<f64>, Error> {

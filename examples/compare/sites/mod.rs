@@ -1,6 +1,7 @@
 //! `compare --sites`: whole sites drawn from seeds, and four laws that a fleet should keep on each.
 
 mod draw;
+mod foretold;
 mod laws;
 mod lone;
 mod options;
@@ -8,6 +9,7 @@ mod output;
 mod ratios;
 mod record;
 mod run;
+mod shift;
 mod study;
 mod watch;
 mod work;
@@ -62,6 +64,7 @@ pub(crate) fn compare(options: &Options, shared: &Shared) -> Result<ExitCode, Er
         faults.extend(overlaps(site, &records));
         if shared.check {
             faults.extend(losses(&study.pass(site), &records, &baseline));
+            faults.extend(records.of_site(site.seed).filter_map(shift::fault));
         }
     }
     if stop.load(Ordering::Relaxed) {

@@ -70,6 +70,11 @@ pub(crate) struct Options {
     #[arg(long)]
     stream: bool,
 
+    /// Also run the largest fleet for twelve times as long, by default eight hours. Orders of three classes arrive at 0.8
+    /// of what it delivers. With --check, no person may be needed, and at most 2 % of the critical orders may be late.
+    #[arg(long)]
+    shift: bool,
+
     /// Compare with the runs in this file, which --json wrote earlier.
     #[arg(long, value_name = "FILE")]
     pub(super) baseline: Option<PathBuf>,
@@ -140,6 +145,7 @@ impl Options {
             seconds: shared.duration.map_or(SECONDS, |time| time.as_secs() as u32),
             others: others.into_iter().flatten().collect(),
             is_one_pass: self.one_pass,
+            has_shift: self.shift,
         }
     }
 }

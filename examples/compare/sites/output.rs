@@ -1,7 +1,7 @@
 //! The tables of the drawn sites.
 
 use super::draw::Site;
-use super::laws::{LAWS, Verdict};
+use super::laws::{self, LAWS, Verdict};
 use super::ratios::{self, Ratio};
 use super::record::{Key, Mode, Record, Records};
 use super::study::Study;
@@ -14,6 +14,8 @@ pub(super) fn text(study: &Study, records: &Records, baseline: &Records) -> Stri
         Some(laws(study, records)),
         ratios_by_site(study, &ratios),
         ratios::summary(study, &ratios),
+        bid_errors(study, records),
+        shifts(study, records),
     ];
     parts.into_iter().flatten().collect::<Vec<_>>().join("\n")
 }
@@ -26,6 +28,7 @@ pub(super) fn name(key: Key) -> String {
         Mode::Nearest => " by the nearest",
         Mode::FleetStream => " with a stream",
         Mode::NearestStream => " by the nearest with a stream",
+        Mode::Shift => " for a shift",
     };
     format!(
         "site {}, {} robots{mode}, {} s",
@@ -148,4 +151,41 @@ fn ratios_by_site(study: &Study, ratios: &[Ratio<'_>]) -> Option<String> {
         2,
     );
     (!shown.is_empty()).then(|| table.trim_fmt() + "\n")
+}
+
+/// How well bids foretold their times, in the runs of the usual length that have the fleet's own allocation.
+fn bid_errors(study: &Study, records: &Records) -> Option<String> {
+    let line = |(mode, work): (Mode, &str)| {
+        let keys = study.sites.iter().flat_map(|site| study.keys(site, mode));
+        let errors = keys.filter_map(|key| Some((records.get(key)?.bid_error?, key)));
+        let mut errors: Vec<(f64, Key)> = errors.collect();
+        errors.sort_by(|a, b| a.0.total_cmp(&b.0));
+        let ((usual, _), (most, key)) = (errors.get(errors.len() / 2)?, errors.last()?);
+        Some(format!(
+            "With {work}, the median bid missed its time by {usual:.0} %; at most by {most:.0} % (site {}, {} robots).\n",
+            key.site, key.robots
+        ))
+    };
+    let modes = [(Mode::Fleet, "a backlog"), (Mode::FleetStream, "a stream")];
+    let text: String = modes.into_iter().filter_map(line).collect();
+    (!text.is_empty()).then_some(text)
+}
+
+fn shifts(study: &Study, records: &Records) -> Option<String> {
+    let runs = study
+        .sites
+        .iter()
+        .filter_map(|site| records.get(study.shift(site)?));
+    let line = |run: &Record| {
+        format!(
+            "{}: {} delivered, {} of {} critical orders late; {}\n",
+            name(run.key),
+            run.done(),
+            run.overdue,
+            run.in_time + run.overdue,
+            laws::nobody_is_needed([run]).unwrap_or_else(|| LAWS[3].into()),
+        )
+    };
+    let text: String = runs.map(line).collect();
+    (!text.is_empty()).then_some(text)
 }

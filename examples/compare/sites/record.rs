@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 const VERSION: u32 = 1;
 
-/// Who does the work, and how it comes. All but the streams have a steady backlog.
+/// Who does the work, and how it comes. All but the streams and the shift have a steady backlog.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub(super) enum Mode {
@@ -17,6 +17,8 @@ pub(super) enum Mode {
     Nearest,
     FleetStream,
     NearestStream,
+    /// A long stream of three classes, whose critical orders have due times.
+    Shift,
 }
 
 /// Names a run.
@@ -50,6 +52,8 @@ pub(super) struct Record {
     pub(super) metres: f64,
     /// By the default objective. An unfinished order counts until the end.
     pub(super) cost: f64,
+    /// By how many percent bids were wrong about the time from setting out to the end, in the median.
+    pub(super) bid_error: Option<f64>,
     pub(super) cpu_seconds: Option<f64>,
 }
 

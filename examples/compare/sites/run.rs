@@ -34,7 +34,7 @@ pub(super) struct Run<'a> {
 impl<'a> Run<'a> {
     pub(super) fn start(site: &'a Site, mode: Mode, scenario: &str) -> Result<Self, Error> {
         let (flags, allocator): (&[&str], Option<Arc<dyn CustomAllocator>>) = match mode {
-            Mode::Fleet | Mode::FleetStream => (&[], None),
+            Mode::Fleet | Mode::FleetStream | Mode::Shift => (&[], None),
             Mode::Ghosts => (&["--no-traffic"], None),
             Mode::Nearest | Mode::NearestStream => {
                 (&["--strategy", "centralized"], Some(Arc::new(NearestRobot)))
@@ -58,13 +58,15 @@ impl<'a> Run<'a> {
             }
             self.seconds += 1;
             let until = Time::ZERO + Duration::from_secs(self.seconds.into());
-            while self.sim.step(until, &mut self.watch) {}
+            while self.sim.step(until, &mut self.watch) {
+                self.watch.foretold.read_plans(&self.sim);
+            }
             self.watch.look(&self.sim);
         }
         self.cpu_seconds = self
             .cpu_seconds
             .and_then(|sum| Some(sum + cpu_seconds()? - before?));
-        if self.sim.coming() == 0 && !matches!(key.mode, Mode::FleetStream | Mode::NearestStream) {
+        if self.sim.coming() == 0 && matches!(key.mode, Mode::Fleet | Mode::Ghosts | Mode::Nearest) {
             return Err("the backlog ran out of orders".into());
         }
         self.record(key).map(Some)
@@ -93,6 +95,7 @@ impl<'a> Run<'a> {
             overlaps: self.sim.overlaps().map_or(0, |overlaps| overlaps.count),
             metres: f64::round(metres),
             cost: self.cost(metres).round(),
+            bid_error: watch.foretold.median_error().map(|share| rounded(100.0 * share)),
             cpu_seconds: self.cpu_seconds.map(rounded),
         })
     }
@@ -114,6 +117,7 @@ impl<'a> Run<'a> {
         for size in 0..self.site.sizes() {
             let begun = self
                 .critical()
+                .filter(|order| order.task.due().is_none())
                 .filter_map(|order| Some((order.start?, &*order.task)));
             let own = begun.filter(|(start, _)| sizes[&start.robot] == size);
             let trips: Vec<_> = own.map(|(start, task)| (start.place, task)).collect();
@@ -149,7 +153,7 @@ impl<'a> Run<'a> {
 }
 
 /// Reads the scenario from files, as `simulate` does. So a site that is written out gives the same run there.
-fn read(site: &Site, scenario: &str, flags: &[&str]) -> Result<Simulation, Error> {
+pub(super) fn read(site: &Site, scenario: &str, flags: &[&str]) -> Result<Simulation, Error> {
     let moment = SystemTime::UNIX_EPOCH.elapsed().unwrap_or_default().as_nanos();
     let folder = std::env::temp_dir().join(format!("compare-{}-{}-{moment}", std::process::id(), site.seed));
     fs::create_dir(&folder).map_err(|error| format!("{}: {error}", folder.display()))?;

@@ -2,9 +2,11 @@
 
 use super::draw::Site;
 use super::laws::{self, Verdict};
-use super::record::{Key, Mode, Records};
+use super::record::{Key, Mode, Record, Records};
+use super::shift;
+use crate::Error;
 
-/// A stream brings this share of what the nearest robot delivers from a backlog.
+/// A stream brings this share of what the nearest robot delivers from a backlog, and a shift of what the fleet does.
 const STREAM: f64 = 0.8;
 
 pub(super) struct Study {
@@ -15,6 +17,7 @@ pub(super) struct Study {
     /// What runs beside the fleet.
     pub(super) others: Vec<Mode>,
     pub(super) is_one_pass: bool,
+    pub(super) has_shift: bool,
 }
 
 impl Study {
@@ -34,6 +37,15 @@ impl Study {
         Some(Key {
             seconds: self.seconds * 9 / 2,
             ..self.key(site, Mode::Fleet, *largest)
+        })
+    }
+
+    /// Eight hours, where the others take 40 minutes.
+    pub(super) fn shift(&self, site: &Site) -> Option<Key> {
+        let largest = self.fleets.last().filter(|_| self.has_shift)?;
+        Some(Key {
+            seconds: self.seconds * 12,
+            ..self.key(site, Mode::Shift, *largest)
         })
     }
 
@@ -64,6 +76,7 @@ impl Study {
             .others
             .iter()
             .flat_map(|mode| self.keys(site, *mode))
+            .chain(self.shift(site))
             .collect();
         [pass, longer, others].into_iter().find_map(|keys| {
             let missing = keys.into_iter().filter(|key| records.get(*key).is_none());
@@ -72,8 +85,14 @@ impl Study {
     }
 
     /// The scenario for a run, with orders for as long as it may have to go on.
-    pub(super) fn scenario(&self, site: &Site, key: Key, records: &Records) -> String {
-        match key.mode {
+    pub(super) fn scenario(&self, site: &Site, key: Key, records: &Records) -> Result<String, Error> {
+        let rate = |mode| {
+            STREAM
+                * records
+                    .get(self.key(site, mode, key.robots))
+                    .map_or(0.0, Record::per_hour)
+        };
+        Ok(match key.mode {
             Mode::Fleet => {
                 let long = self.long_run(site).filter(|long| long.robots == key.robots);
                 let seconds = long.map_or(self.seconds, |long| long.seconds);
@@ -82,17 +101,13 @@ impl Study {
             }
             Mode::Ghosts | Mode::Nearest => site.with_backlog(key.robots, key.seconds),
             Mode::FleetStream | Mode::NearestStream => {
-                let most = records.get(self.key(site, Mode::Nearest, key.robots));
-                site.with_stream(
-                    key.robots,
-                    key.seconds,
-                    most.map_or(0.0, |run| STREAM * run.per_hour()),
-                )
+                site.with_stream(key.robots, key.seconds, rate(Mode::Nearest))
             }
-        }
+            Mode::Shift => shift::scenario(site, key.robots, key.seconds, rate(Mode::Fleet))?,
+        })
     }
 
-    fn keys(&self, site: &Site, mode: Mode) -> impl Iterator<Item = Key> {
+    pub(super) fn keys(&self, site: &Site, mode: Mode) -> impl Iterator<Item = Key> {
         self.fleets
             .iter()
             .map(move |robots| self.key(site, mode, *robots))

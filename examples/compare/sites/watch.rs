@@ -7,6 +7,8 @@ use fleet_core::ledger::Phase;
 use fleet_core::sim::{Doing, Happening, Observer, Sim};
 use fleet_core::{Condition, Event, Node, Place, RobotId, Task, TaskId, Time};
 
+use super::foretold::Foretold;
+
 /// At the end, a critical order is also overdue if it is this old and nobody has set out for it.
 const NEGLECTED: f64 = 600.0;
 
@@ -15,6 +17,8 @@ pub(super) struct Order {
     pub(super) submitted: f64,
     /// The first time: handing the order on does not restart its clock.
     pub(super) start: Option<Start>,
+    /// When the work at the first stop began.
+    pub(super) begun: Option<f64>,
     pub(super) done: Option<f64>,
 }
 
@@ -26,11 +30,13 @@ pub(super) struct Start {
 }
 
 impl Order {
-    /// Whether it took at most twice the time of a `lone` robot, plus a minute. `None` while it still can.
+    /// Whether it kept its due time, or else took at most twice the time of a `lone` robot, plus a minute. `None` while it
+    /// still can.
     pub(super) fn is_in_time(&self, lone: f64, now: f64) -> Option<bool> {
         let due = self
             .start
             .map_or(self.submitted + NEGLECTED, |start| start.at + 2.0 * lone + 60.0);
+        let due = self.task.due().map_or(due, |due| due.as_micros() as f64 / 1e6);
         self.done.map(|done| done <= due).or((now > due).then_some(false))
     }
 }
@@ -42,6 +48,7 @@ pub(super) struct Watch {
     /// The most loads at one time.
     pub(super) stranded: usize,
     pub(super) ran_empty: BTreeSet<RobotId>,
+    pub(super) foretold: Foretold,
     /// Since when each robot is on its charger, and the stays that have ended.
     charging: BTreeMap<RobotId, f64>,
     charged: Vec<(f64, f64)>,
@@ -77,6 +84,10 @@ impl Watch {
             && let Some(order) = self.orders.get_mut(&task)
         {
             order.start.get_or_insert(start);
+            order.begun = order
+                .begun
+                .or((doing == Doing::Working(task)).then_some(start.at));
+            self.foretold.note_drive(task, start.robot, start.at);
         }
     }
 }
@@ -89,6 +100,7 @@ impl Observer for Watch {
                     task: Arc::clone(task),
                     submitted: now.as_secs_f64(),
                     start: None,
+                    begun: None,
                     done: None,
                 });
             }
@@ -117,7 +129,12 @@ impl Observer for Watch {
                 if let Some(order) = self.orders.get_mut(task) {
                     order.done.get_or_insert(now.as_secs_f64());
                 }
+                self.foretold.note_end(*task, now.as_secs_f64());
             }
+            Happening::Event {
+                event: Event::Awarded(award),
+                ..
+            } => self.foretold.note_award(award.task, award.robot),
             Happening::Event {
                 event:
                     Event::Task {

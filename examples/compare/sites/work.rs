@@ -50,7 +50,7 @@ fn run_site(
         let mut run = match paused.remove(&(key.mode, key.robots)) {
             Some(run) if run.seconds <= key.seconds => run,
             _ => {
-                let scenario = study.scenario(site, key, &records());
+                let scenario = study.scenario(site, key, &records()).map_err(named)?;
                 Run::start(site, key.mode, &scenario).map_err(named)?
             }
         };

@@ -190,3 +190,52 @@ fn mistakes_are_refused_before_any_run() {
         );
     }
 }
+
+#[test]
+fn a_shift_has_three_classes_and_due_times_and_bids_are_judged() {
+    let folder = folder("sites-shift");
+    let (ended, results) = compared(
+        &folder,
+        &words("--sites 2 --robots 6 --duration 200 --one-pass --shift"),
+    );
+    let runs = results["runs"].as_array().unwrap();
+    let shift = runs.iter().find(|run| run["mode"] == "shift").unwrap();
+    assert_eq!(shift["seconds"], 2400);
+    assert!(
+        delivered(shift) >= 40 && shift["in_time"].as_u64() >= Some(2),
+        "{shift}"
+    );
+    assert!(
+        (1.0..20.0).contains(&shift["bid_error"].as_f64().unwrap()),
+        "{shift}"
+    );
+    for shown in [
+        "0 of 4 critical orders late; nobody is needed",
+        "the median bid missed its time by",
+    ] {
+        assert!(ended.out.contains(shown), "{}", ended.out);
+    }
+}
+
+#[test]
+fn a_shift_fails_with_over_two_percent_late_or_if_it_needs_a_person() {
+    for (changes, why) in [
+        (json!({ "in_time": 98, "overdue": 2 }), None),
+        (
+            json!({ "in_time": 97, "overdue": 3 }),
+            Some("3 of 100 critical orders late"),
+        ),
+        (json!({ "ran_empty": 1 }), Some("empty batteries: 1")),
+        (json!({ "blocked": 1 }), Some("1 blocked at the end")),
+    ] {
+        let (folder, mut shift) = (folder("sites-shift-stored"), record(2, 720, &changes));
+        shift["mode"] = "shift".into();
+        let stored = json!({ "version": 1, "runs": [record(2, 60, &json!({})), shift] });
+        fs::write(folder.join("runs.json"), stored.to_string()).unwrap();
+        let arguments =
+            "--sites 1 --robots 2 --duration 60 --one-pass --shift --json runs.json --resume --check";
+        let ended = compare(&folder, arguments);
+        assert_eq!(ended.code == Some(0), why.is_none(), "{}", ended.err);
+        assert!(ended.err.contains(why.unwrap_or_default()), "{}", ended.err);
+    }
+}

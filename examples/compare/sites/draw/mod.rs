@@ -72,23 +72,51 @@ impl Site {
     /// The scenario in which orders come at random times. None comes in the last quarter: else it would cost least to
     /// leave the last ones undone.
     pub(super) fn with_stream(&self, robots: usize, seconds: u32, per_hour: f64) -> String {
-        let (mut dice, until) = (Dice::new(self.seed, 4), seconds * 3 / 4);
+        self.with_orders(robots, seconds, self.stream(seconds * 3 / 4, per_hour))
+    }
+
+    /// The first orders, each with a random time `until` some second.
+    pub(super) fn stream(&self, until: u32, per_hour: f64) -> Vec<(usize, String)> {
+        let mut dice = Dice::new(self.seed, 4);
         let count = (per_hour * f64::from(until) / 3600.0).max(1.0) as usize;
         let mut times: Vec<usize> = (0..count).map(|_| dice.between(0, until as usize)).collect();
         times.sort_unstable();
+        times.into_iter().zip(self.orders()).collect()
+    }
+
+    /// The scenario with these `orders`, each with its time and its other keys.
+    pub(super) fn with_orders(
+        &self,
+        robots: usize,
+        seconds: u32,
+        orders: impl IntoIterator<Item = (usize, String)>,
+    ) -> String {
         let mut text = format!("duration = {seconds}\n{}", self.fleet(robots));
         text.extend(
-            self.orders()
-                .zip(times)
-                .map(|(keys, at)| format!("\n[[task]]\nat = {at}\n{keys}")),
+            orders
+                .into_iter()
+                .map(|(at, keys)| format!("\n[[task]]\nat = {at}\n{keys}")),
         );
         text
     }
 
     /// The scenario of one robot that neither charges nor parks. It can be sent to any point of a lane.
     pub(super) fn with_lone_robot(&self, size: usize) -> String {
-        let mut text = format!("{}reach = {CELL}\n{}", self.floor(), self.robots.table(0, size));
-        text.extend(self.orders().take(1).map(|keys| format!("\n[[task]]\n{keys}")));
+        self.with_lone_orders(size, self.orders().next().as_deref())
+    }
+
+    /// The same, with these `orders` one after the other.
+    pub(super) fn with_lone_orders<'a>(
+        &self,
+        size: usize,
+        orders: impl IntoIterator<Item = &'a str>,
+    ) -> String {
+        let mut text = format!(
+            "pool = 1\n{}reach = {CELL}\n{}",
+            self.floor(),
+            self.robots.table(0, size)
+        );
+        text.extend(orders.into_iter().map(|keys| format!("\n[[task]]\n{keys}")));
         text
     }
 
