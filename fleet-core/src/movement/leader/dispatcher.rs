@@ -32,7 +32,8 @@ const WORK: usize = 20_000;
 const GAIN: f64 = 1.5;
 /// The most seconds until a robot that waits looks for a way again.
 const REVIEW: f64 = 16.0;
-/// A robot that stands within this many moves of a gate waits for that gate.
+/// A robot that stands within this many moves of a gate waits for that gate. Robots stand only where moves end, so a
+/// queue is as many moves long on a coarse roadmap as on a fine one.
 const CLOSE: usize = 12;
 
 #[derive(Clone, Debug)]

@@ -252,6 +252,7 @@ impl Leader {
         let Some(me) = me else {
             if state.term.is_some() {
                 *state = State::default();
+                self.surveyor.forget_waits();
                 self.dispatcher.clear();
             }
             return;

@@ -116,10 +116,7 @@ impl Surveyor {
         }
         let division = self.division.clone()?;
         let place = |(robot, base, tracked): (RobotId, &Base, &Tracked)| {
-            let is_fixed = self
-                .fixed
-                .binary_search_by_key(&robot, |(fixed, _)| *fixed)
-                .is_ok();
+            let is_fixed = self.is_fixed(robot);
             // A robot that must stop will not get to its end, which may lie under the other body.
             let end = base.end().filter(|_| !tracked.must_stop);
             let part = end.map_or(division.main(), |end| division.part_of_vertex(end));
@@ -134,16 +131,24 @@ impl Surveyor {
         })
     }
 
+    /// This witness leads no longer. The time until it leads again is no robot's wait.
+    pub(super) fn forget_waits(&mut self) {
+        self.overdue = SortedMap::new();
+        self.waits = Default::default();
+    }
+
+    /// Whether `robot` will not move.
+    fn is_fixed(&self, robot: RobotId) -> bool {
+        self.fixed
+            .binary_search_by_key(&robot, |(fixed, _)| *fixed)
+            .is_ok()
+    }
+
     fn measure_queues(&mut self, scene: &Scene<'_>, dispatcher: &Dispatcher, pace: Option<u16>) -> Queues {
         // A robot keeps its place in a queue while it is silent or must stand, but no other waits for it.
-        let is_fixed = |robot: &RobotId| {
-            self.fixed
-                .binary_search_by_key(robot, |(fixed, _)| *fixed)
-                .is_ok()
-        };
         let robots = scene.robots.iter();
         let robots: Vec<_> = robots
-            .filter(|(robot, _)| scene.hears(**robot) && !is_fixed(robot))
+            .filter(|(robot, _)| scene.hears(**robot) && !self.is_fixed(**robot))
             .collect();
         let stands = |robot| {
             scene
