@@ -85,14 +85,6 @@ pub(crate) struct Context<'a> {
 }
 
 impl Context<'_> {
-    /// Acts as if nothing held robots up.
-    pub(crate) fn without_holdups<R>(&mut self, act: impl FnOnce(&mut Self) -> R) -> R {
-        let holdups = self.travel.replace(None);
-        let result = act(self);
-        self.travel.replace(holdups);
-        result
-    }
-
     /// How a task stands for all who choose for themselves: as when it was submitted, so that all come to the same.
     pub(crate) fn standing(&self, task: &Task, submitted: UtcTime) -> Standing {
         self.scheme.standing(task, submitted, submitted)

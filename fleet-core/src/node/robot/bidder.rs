@@ -42,6 +42,8 @@ pub(super) struct Bidder {
 struct Offered {
     task: Arc<Task>,
     job: Option<Job>,
+    /// Whether the ways of the job were measured with holdups.
+    is_held_up: bool,
     heard: Time,
     /// What it cost beside what this robot had when the robot bid for it last.
     cost: OrderedFloat<f64>,
@@ -197,6 +199,7 @@ impl Bidder {
         }
         let offered = Offered {
             job: Job::new(work.new_key(), &lot.task, &lot.standing, &mut cx.travel),
+            is_held_up: cx.travel.holdups().is_some(),
             task: Arc::new(lot.task),
             heard: cx.now.time,
             cost: OrderedFloat(0.0),
@@ -276,7 +279,10 @@ impl Offered {
     /// What the lot costs beside the tasks that the robot has, with its ways and its own price as of now.
     fn quote(&mut self, work: &Work, service: &Service, cx: &mut Context<'_>) -> Result<Quote, Decline> {
         if let Some(job) = &mut self.job {
-            job.remeasure(&mut cx.travel);
+            let was_held_up = core::mem::replace(&mut self.is_held_up, cx.travel.holdups().is_some());
+            if was_held_up || self.is_held_up {
+                job.remeasure(&mut cx.travel);
+            }
             price::add_own(job, &self.task, work, cx);
         }
         match price::of_task(&self.task, self.job.as_ref(), work, service, cx) {

@@ -47,7 +47,9 @@ pub(super) fn watch(work: &mut Work, service: &Service, cx: &mut Context<'_>) {
     };
     let drives = has_moved && work.in_hand().is_some();
     // No charge may last for the holdups, and yet the queue may move up. Until then the robot goes by the map.
-    if !make_do(work, drives, cx) && !cx.without_holdups(|cx| make_do(work, drives, cx)) {
+    let lasts = make_do(work, drives, cx)
+        || cx.travel.holdups().is_some() && work.without_holdups(cx, |work, cx| make_do(work, drives, cx));
+    if !lasts {
         if let Some(task) = work.plan().next_task() {
             work.forfeit(task, Forfeit::Battery, cx);
         }

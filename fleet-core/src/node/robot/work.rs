@@ -341,15 +341,29 @@ impl Work {
         cx.out.send(held.awarded_by(), Class::Control, refuse);
     }
 
+    /// Acts as if nothing held robots up. Afterwards the plan counts the holdups again.
+    pub(super) fn without_holdups<R>(
+        &mut self,
+        cx: &mut Context<'_>,
+        act: impl FnOnce(&mut Self, &mut Context<'_>) -> R,
+    ) -> R {
+        let holdups = cx.travel.replace(None);
+        let result = act(self, cx);
+        cx.travel.replace(holdups);
+        self.plan.follow_holdups(cx);
+        result
+    }
+
     /// Gives up the tasks that the robot has waited for in vain, or cannot do in time.
     pub(super) fn give_up_overdue(&mut self, cx: &mut Context<'_>) {
         let (now, config) = (cx.now.time, cx.config);
         if self.tasks.iter().any(|held| held.task().deadline().is_some()) {
             // The robot may be the next in its queue, and no other would be quicker.
-            cx.without_holdups(|cx| self.replan(cx));
-            let waits = |task: &TaskId| !self.tasks.get(*task).is_some_and(Held::has_begun);
-            self.forfeit_all(self.plan.missed().filter(waits).collect(), &Forfeit::Deadline, cx);
-            self.plan.follow_holdups(cx);
+            self.without_holdups(cx, |work, cx| {
+                work.replan(cx);
+                let waits = |task: &TaskId| !work.tasks.get(*task).is_some_and(Held::has_begun);
+                work.forfeit_all(work.plan.missed().filter(waits).collect(), &Forfeit::Deadline, cx);
+            });
         }
         for task in self.tasks.never_granted(now, config) {
             let barrier = self.tasks.barrier(task);
