@@ -369,6 +369,12 @@ impl Config {
         }
     }
 
+    /// The places of all chargers, the shared ones first.
+    pub(crate) fn docks(&self) -> impl Iterator<Item = Place> {
+        let shared = crate::resource::chargers(&self.resources).map(|charger| charger.stops[0]);
+        shared.chain(self.chargers.iter().copied())
+    }
+
     /// The places of all chargers that `robot` may use. None for a robot without a battery.
     pub(crate) fn docks_of(&self, robot: &crate::robot::Robot) -> Vec<Place> {
         if robot.battery().is_none() || crate::planted::is(crate::planted::Bug::NoWayBack) {

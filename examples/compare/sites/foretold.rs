@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use fleet_core::schedule::Planned;
 use fleet_core::sim::Sim;
-use fleet_core::{RobotId, TaskId, UtcTime};
+use fleet_core::{RobotId, TaskId};
 
 #[derive(Default)]
 pub(super) struct Foretold {
@@ -36,10 +36,9 @@ impl Foretold {
             let now = sim.now().as_secs_f64();
             let before = node.plan().take_while(|(planned, _)| *planned != task).last();
             let last = node.plan().filter(|(planned, _)| *planned == task).last();
-            let seconds = |time: UtcTime| time.as_micros() as f64 / 1e6;
             let award = |(_, last): (TaskId, Planned)| Award {
                 robot,
-                seconds: seconds(last.end) - before.map_or(now, |(_, visit)| seconds(visit.end)),
+                seconds: last.end.as_secs_f64() - before.map_or(now, |(_, visit)| visit.end.as_secs_f64()),
                 set_out: (sim.task_in_hand(robot) == Some(task)).then_some(now),
             };
             self.awards.extend(last.map(|last| (task, award(last))));

@@ -1,11 +1,8 @@
 //! A whole shift: orders of three classes come at random times, and the critical ones have due times.
 
-use fleet_core::Time;
-
 use super::draw::Site;
 use super::record::{Mode, Record};
-use super::watch::Watch;
-use super::{laws, run};
+use super::{laws, lone, run};
 use crate::Error;
 
 /// A critical order is due after this many times what a lone robot needs from its first stop on, plus these seconds.
@@ -24,7 +21,15 @@ pub(super) fn scenario(site: &Site, robots: usize, seconds: u32, per_hour: f64) 
         .iter()
         .map(|(_, keys)| &**keys)
         .filter(|keys| is_critical(keys));
-    let mut lone = lone_seconds(site, &Vec::from_iter(critical))?.into_iter();
+    let critical = Vec::from_iter(critical);
+    let mut lone = match critical.len() {
+        0 => Vec::new(),
+        orders => lone::seconds_from_work(
+            &run::read(site, &site.with_lone_orders(0, critical.into_iter()), &[])?,
+            orders,
+        )?,
+    }
+    .into_iter();
     let with_class = |(k, (at, keys)): (usize, (usize, String))| {
         let class = match is_critical(&keys).then(|| lone.next()).flatten() {
             Some(lone) => format!("due = {:.1}\n", at as f64 + DUE.0 * lone + DUE.1),
@@ -34,31 +39,6 @@ pub(super) fn scenario(site: &Site, robots: usize, seconds: u32, per_hour: f64) 
         (at, keys + &class)
     };
     Ok(site.with_orders(robots, seconds, orders.into_iter().enumerate().map(with_class)))
-}
-
-/// For each of the `orders`, the seconds from the beginning of its work to its end, for a lone robot of the smaller size.
-fn lone_seconds(site: &Site, orders: &[&str]) -> Result<Vec<f64>, Error> {
-    if orders.is_empty() {
-        return Ok(Vec::new());
-    }
-    let scenario = site.with_lone_orders(0, orders.iter().copied());
-    let (mut sim, mut watch) = (
-        run::read(site, &scenario, &[])?.start(None, None)?,
-        Watch::default(),
-    );
-    let until = Time::ZERO + super::lone::PATIENCE * orders.len() as u32;
-    while !sim.is_over() && sim.step(until, &mut watch) {}
-    let mut done = Vec::from_iter(
-        watch
-            .orders
-            .values()
-            .filter_map(|order| order.begun.zip(order.done)),
-    );
-    done.sort_by(|a, b| a.0.total_cmp(&b.0));
-    match done.len() == orders.len() {
-        true => Ok(done.into_iter().map(|(begun, end)| end - begun).collect()),
-        false => Err("a lone robot cannot do all critical orders".into()),
-    }
 }
 
 /// What is wrong with `run`, if it is a shift.

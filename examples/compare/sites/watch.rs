@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use fleet_core::ledger::Phase;
 use fleet_core::sim::{Doing, Happening, Observer, Sim};
-use fleet_core::{Condition, Event, Node, Place, RobotId, Task, TaskId, Time};
+use fleet_core::{Condition, Event, Node, Place, RobotId, Task, TaskId, Time, UtcTime};
 
 use super::foretold::Foretold;
 
@@ -36,7 +36,7 @@ impl Order {
         let due = self
             .start
             .map_or(self.submitted + NEGLECTED, |start| start.at + 2.0 * lone + 60.0);
-        let due = self.task.due().map_or(due, |due| due.as_micros() as f64 / 1e6);
+        let due = self.task.due().map_or(due, UtcTime::as_secs_f64);
         self.done.map(|done| done <= due).or((now > due).then_some(false))
     }
 }

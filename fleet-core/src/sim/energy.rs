@@ -11,7 +11,6 @@ use super::slot::Slot;
 use super::storm::{LAST, MENDED, Storm};
 use super::world::{Sim, SimEvent};
 use crate::config::Config;
-use crate::resource;
 use crate::schedule::Reach;
 use crate::time::Time;
 use crate::travel::Euclidean;
@@ -128,8 +127,7 @@ impl Checks {
         let Some(battery) = body.battery_now() else {
             return false;
         };
-        let shared = resource::chargers(&config.resources).map(|charger| charger.stops[0]);
-        let docks: Vec<_> = shared.chain(config.chargers.iter().copied()).collect();
+        let docks: Vec<_> = config.docks().collect();
         let reach = Reach {
             battery,
             speed: robot.speed(),

@@ -1,7 +1,7 @@
 //! The one estimate of how long a way takes: the map's metres, and what closures and queues add to them.
 //!
-//! A plan divides these metres by the speed that its robot has measured, with stops and turns. So bids, due times and energy all
-//! follow from the same number, whoever plans.
+//! A plan divides these metres by the speed that its robot has measured, with stops and turns. Robots, the leader and a remote
+//! scheduler all get their bids, due times and energy from that number.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;

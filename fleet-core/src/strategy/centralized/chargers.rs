@@ -8,7 +8,6 @@ use crate::ids::RobotId;
 use crate::message::briefing::{Access, CutOffChargers};
 use crate::movement::{Division, Survey};
 use crate::place::Place;
-use crate::resource;
 use crate::robot::Robot;
 use crate::sorted::{SortedMap, SortedSet};
 use crate::task::Stop;
@@ -32,13 +31,10 @@ struct Basis {
 impl ChargerAccess {
     /// Returns whether the survey has news for a robot.
     pub(super) fn take_survey(&mut self, survey: Option<&Survey>, config: &Config) -> bool {
-        let basis = survey.map(|survey| {
-            let shared = resource::chargers(&config.resources).map(|charger| charger.stops[0]);
-            Basis {
-                division: survey.division.clone(),
-                parts: survey.robots.clone(),
-                chargers: shared.chain(config.chargers.iter().copied()).collect(),
-            }
+        let basis = survey.map(|survey| Basis {
+            division: survey.division.clone(),
+            parts: survey.robots.clone(),
+            chargers: config.docks().collect(),
         });
         if basis == self.basis {
             return false;

@@ -9,7 +9,6 @@ use crate::ids::RobotId;
 use crate::ledger::Phase;
 use crate::membership::Member;
 use crate::place::Place;
-use crate::resource;
 use crate::sorted::SortedSet;
 use crate::task::Task;
 
@@ -30,8 +29,7 @@ impl Facts {
                 .flat_map(|record| record.task.stops())
                 .map(|stop| stop.place);
             let most = most_stops(cx.config.limits.frame);
-            let chargers = resource::chargers(&cx.config.resources).map(|charger| charger.stops[0]);
-            let chargers = chargers.chain(cx.config.chargers.iter().copied()).take(most / 4);
+            let chargers = cx.config.docks().take(most / 4);
             let mut seen = SortedSet::new();
             let stops: Vec<Place> = chargers.chain(stops).filter(|stop| seen.insert(*stop)).collect();
             let starts = self.members.iter().map(|(_, member)| self.sets_out_from(member));
