@@ -177,7 +177,8 @@ impl Node {
     /// reserved. [`estimate`](Self::estimate) has the result within [`auction`](crate::Config::auction).
     ///
     /// The task counts by itself, as if its predecessors were done and its team were there. Of a large fleet, the
-    /// [`invited`](crate::Limits::invited) robots are asked that could be there first.
+    /// [`invited`](crate::Limits::invited) robots are asked that could be there first. Under traffic control, ask the
+    /// leader: only it can tell the robots of closures and queues on the ways to new stops.
     ///
     /// # Errors
     /// If this node is no witness that takes part, or has too many estimates under way.
@@ -190,7 +191,7 @@ impl Node {
         self.note(|| Input::Estimate(now, Box::new(task.clone())));
         let is_admitted = self.is_admitted();
         self.with(now, travel, |parts, cx| {
-            let coordinator = parts.coordinator.as_ref().filter(|_| is_admitted);
+            let coordinator = parts.coordinator.as_mut().filter(|_| is_admitted);
             let coordinator = coordinator.ok_or(EstimateError::NotReady)?;
             if parts.extensions.estimates.under_way.len() >= UNDER_WAY {
                 return Err(EstimateError::Busy);
@@ -207,6 +208,7 @@ impl Node {
                     .into_iter()
                     .filter(|robot| !has_declined(robot)),
             );
+            let briefing = coordinator.brief_for(&task, cx);
             let estimates = &mut parts.extensions.estimates;
             estimates.count = estimates.count.wrapping_add(1);
             // An answer to an earlier process must not count.
@@ -216,7 +218,7 @@ impl Node {
                 task,
                 standing,
                 awaited: awaited.into_iter().collect(),
-                next_repeat: now,
+                next_repeat: now + briefing,
                 end: now + cx.config.auction,
                 so_far: Estimate {
                     bids: Vec::new(),

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use fleet_core::movement::{Roadmap, Rules};
+use fleet_core::movement::{Closure, FloorOrder, Roadmap, Rules};
 use fleet_core::sim::{Arrivals, Doing, Happening, Observer, Setup, Sim};
 use fleet_core::travel::{GridMap, GridTravel};
 use fleet_core::{
@@ -118,6 +118,31 @@ fn a_robot_plans_its_end_with_the_queue() {
         let (_, visit) = visits.find(|(task, _)| *task == TASK).unwrap();
         let expected = UtcTime::from_secs(90)..UtcTime::from_secs(105);
         assert!(expected.contains(&visit.end), "{strategy:?}: {visit:?}");
+    }
+}
+
+#[test]
+fn an_estimate_counts_the_way_around_a_closure_to_a_stop_that_no_task_has() {
+    for strategy in [Strategy::Centralized, Strategy::Distributed, Strategy::Hybrid] {
+        let later = vec![(600, task(1, &[cell(0, 0)], 1))];
+        let (mut sim, leader) = (
+            site(strategy, robots([cell(4, 0)]), later),
+            NodeId::from_u128(100),
+        );
+        run_until(&mut sim, 5);
+        let [from, to] = [cell(6, 0), cell(6, 6)].map(|place| place.point().unwrap());
+        let wall = Closure::new("wall", from, to).unwrap();
+        assert!(sim.order_floor(&FloorOrder::Close(wall), &mut ()));
+        run_until(&mut sim, 10);
+
+        let asked = Task::new(task(0, &[cell(8, 0)], 0)).unwrap();
+        let id = sim.begin_estimate(leader, asked, &mut ()).unwrap();
+        run_until(&mut sim, 12);
+        let leader = sim.nodes().find(|node| node.id() == leader).unwrap();
+        let end = leader.estimate(id).unwrap().unwrap().bids[0].end;
+        // The straight way has 4 m, and the one around the wall about 18 m.
+        let expected = UtcTime::from_secs(23)..UtcTime::from_secs(33);
+        assert!(expected.contains(&end), "{strategy:?}: {end:?}");
     }
 }
 

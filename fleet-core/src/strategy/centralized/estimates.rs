@@ -1,6 +1,7 @@
 //! Which robots are asked about a task that is not submitted, and how many tasks would go before it.
 
 use alloc::vec::Vec;
+use core::time::Duration;
 
 use super::Coordinator;
 use super::market::Bidders;
@@ -19,6 +20,16 @@ impl Coordinator {
     ) -> (Vec<RobotId>, Vec<(RobotId, Decline)>) {
         let (invited, _) = Bidders::default().invite(task, None, 0, &self.facts, cx);
         (invited, self.facts.unable_for(task, cx.now.time).collect())
+    }
+
+    /// Tells the robots what holds them up on the ways of `task`. Returns how long the question must wait for that.
+    pub(crate) fn brief_for(&mut self, task: &Task, cx: &Context<'_>) -> Duration {
+        if self.facts.trouble.is_none() {
+            return Duration::ZERO;
+        }
+        self.facts.note_estimate(task, cx);
+        self.briefings.send_before_bids(cx);
+        cx.config.gather.min(cx.config.auction / 2)
     }
 
     /// The robots that have not left, and are not heard now.

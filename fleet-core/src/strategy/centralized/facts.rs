@@ -20,6 +20,7 @@ use crate::ledger::{Commitments, Phase, Statement, TaskRecord, Witness};
 use crate::membership::{Member, Members};
 use crate::message::{Activity, Digest};
 use crate::output::Event;
+use crate::place::Place;
 use crate::regime::Strategy;
 use crate::sorted::{SortedMap, SortedSet};
 use crate::standing::{Standing, Urgency};
@@ -41,6 +42,8 @@ pub(super) struct Facts {
     pub(super) floor: Floor,
     pub(super) chargers: ChargerAccess,
     pub(super) trouble: Trouble,
+    /// The stops of tasks that are being estimated, the latest first, each with the end of its estimate.
+    pub(super) estimated: Vec<(Place, Time)>,
     pub(super) prices: Prices,
     pub(super) inheritance: Inheritance,
     pub(super) strategy: Strategy,
@@ -65,6 +68,7 @@ impl Facts {
             floor: Floor::default(),
             chargers: ChargerAccess::default(),
             trouble: Trouble::default(),
+            estimated: Vec::new(),
             prices: Prices::default(),
             inheritance: Inheritance::default(),
             strategy,

@@ -31,12 +31,22 @@ impl Facts {
             let most = most_stops(cx.config.limits.frame);
             let chargers = cx.config.docks().take(most / 4);
             let mut seen = SortedSet::new();
-            let stops: Vec<Place> = chargers.chain(stops).filter(|stop| seen.insert(*stop)).collect();
+            let estimated = self.estimated.iter().filter(|(_, end)| cx.now.time <= *end);
+            let stops = chargers.chain(estimated.map(|(stop, _)| *stop)).chain(stops);
+            let stops: Vec<Place> = stops.filter(|stop| seen.insert(*stop)).collect();
             let starts = self.members.iter().map(|(_, member)| self.sets_out_from(member));
             trouble.measure(&stops, starts, most);
             self.trouble = trouble;
         }
         cx.travel.replace(self.trouble.holdups().cloned());
+    }
+
+    /// While `task` is being estimated, its stops are measured as those of an open task are.
+    pub(super) fn note_estimate(&mut self, task: &Task, cx: &Context<'_>) {
+        let end = cx.now.time + cx.config.auction;
+        let stops = task.stops().iter().map(|stop| (stop.place, end));
+        let most = most_stops(cx.config.limits.frame) / 2;
+        self.estimated = stops.chain(self.estimated.iter().copied()).take(most).collect();
     }
 
     /// Where a robot is, or where the task ends that it has begun.
