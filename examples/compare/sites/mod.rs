@@ -40,15 +40,25 @@ pub(crate) fn compare(options: &Options, shared: &Shared) -> Result<ExitCode, Er
         for site in &study.sites {
             write_scenarios(site, study.pass(site), folder)?;
         }
+        if study.has_shift || study.others.contains(&Mode::FleetStream) {
+            eprintln!(
+                "note: no scenario is written for --stream or --shift: their rates of orders follow from a run"
+            );
+        }
         return Ok(ExitCode::SUCCESS);
     }
     let stop = stop_on_signal()?;
     let baseline = options.baseline.as_ref().map(|path| read_baseline(&study, path));
     let baseline = baseline.transpose()?.unwrap_or_default();
-    let earlier = shared
-        .json
-        .as_deref()
-        .filter(|path| options.resume && path.exists());
+    let earlier = shared.json.as_deref().filter(|_| options.resume);
+    if let Some(path) = earlier.filter(|path| !path.exists()) {
+        let path = path.to_string_lossy();
+        eprintln!(
+            "note: there is no {} yet, so all runs begin anew",
+            fleet_files::text::printable(&path)
+        );
+    }
+    let earlier = earlier.filter(|path| path.exists());
     let mut records = earlier.map(Records::read).transpose()?.unwrap_or_default();
     let mut faults = work::run(&study, &mut records, shared, &stop);
     if !shared.quiet {

@@ -25,7 +25,7 @@ pub(super) fn scenario(site: &Site, robots: usize, seconds: u32, per_hour: f64) 
     let mut lone = match critical.len() {
         0 => Vec::new(),
         orders => lone::seconds_from_work(
-            &run::read(site, &site.with_lone_orders(0, critical.into_iter()), &[])?,
+            &run::read(site, &site.with_lone_orders(0, critical), &[])?,
             orders,
         )?,
     }
