@@ -45,6 +45,15 @@ impl<'a, T: Travel + ?Sized> HeldUp<'a, T> {
         self.holdups.as_ref()
     }
 
+    /// Sets the holdups that something was `measured` with to those of now. Returns whether they were others.
+    pub(crate) fn update(&self, measured: &mut Option<Arc<Holdups>>) -> bool {
+        let has_changed = *measured != self.holdups;
+        if has_changed {
+            measured.clone_from(&self.holdups);
+        }
+        has_changed
+    }
+
     /// Counts these `holdups` from now on. Returns those before.
     pub(crate) fn replace(&mut self, holdups: Option<Arc<Holdups>>) -> Option<Arc<Holdups>> {
         self.rows.clear();

@@ -17,6 +17,7 @@ use super::{energy, price};
 use crate::bid::{Bid, Decline};
 use crate::config::Config;
 use crate::context::Context;
+use crate::holdup::Holdups;
 use crate::ids::{NodeId, TaskId};
 use crate::ledger::Lease;
 use crate::message::{Answer, Award, Lot, Message, News};
@@ -42,8 +43,8 @@ pub(super) struct Bidder {
 struct Offered {
     task: Arc<Task>,
     job: Option<Job>,
-    /// Whether the ways of the job were measured with holdups.
-    is_held_up: bool,
+    /// What the ways of the job were measured with.
+    holdups: Option<Arc<Holdups>>,
     heard: Time,
     /// What it cost beside what this robot had when the robot bid for it last.
     cost: OrderedFloat<f64>,
@@ -199,7 +200,7 @@ impl Bidder {
         }
         let offered = Offered {
             job: Job::new(work.new_key(), &lot.task, &lot.standing, &mut cx.travel),
-            is_held_up: cx.travel.holdups().is_some(),
+            holdups: cx.travel.holdups().cloned(),
             task: Arc::new(lot.task),
             heard: cx.now.time,
             cost: OrderedFloat(0.0),
@@ -279,8 +280,7 @@ impl Offered {
     /// What the lot costs beside the tasks that the robot has, with its ways and its own price as of now.
     fn quote(&mut self, work: &Work, service: &Service, cx: &mut Context<'_>) -> Result<Quote, Decline> {
         if let Some(job) = &mut self.job {
-            let was_held_up = core::mem::replace(&mut self.is_held_up, cx.travel.holdups().is_some());
-            if was_held_up || self.is_held_up {
+            if cx.travel.update(&mut self.holdups) {
                 job.remeasure(&mut cx.travel);
             }
             price::add_own(job, &self.task, work, cx);

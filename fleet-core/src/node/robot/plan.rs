@@ -159,8 +159,7 @@ impl Plan {
 
     /// Measures the ways anew if the floor holds robots up otherwise than before.
     pub(super) fn follow_holdups(&mut self, cx: &mut Context<'_>) {
-        if self.holdups.as_ref() != cx.travel.holdups() {
-            self.holdups = cx.travel.holdups().cloned();
+        if cx.travel.update(&mut self.holdups) {
             self.schedule.remeasure(&mut cx.travel);
         }
     }
