@@ -68,9 +68,13 @@ impl SentWays {
 }
 
 impl Briefings {
-    /// A task has become open. Robots hear what holds them up on its way before they bid for it.
-    pub(super) fn send_before_bids(&mut self, cx: &Context<'_>) {
-        self.early.get_or_insert(cx.now.time + cx.config.gather / 2);
+    /// Robots will be asked about a task, and must first hear what holds them up on its way. Returns whether anything may.
+    pub(super) fn send_before_bids(&mut self, facts: &Facts, cx: &Context<'_>) -> bool {
+        let has_trouble = !facts.trouble.is_none();
+        if has_trouble {
+            self.early.get_or_insert(cx.now.time + cx.config.gather / 2);
+        }
+        has_trouble
     }
 
     /// There is news. Robots hear it before they claim a task that has come with it.

@@ -24,11 +24,10 @@ impl Coordinator {
 
     /// Tells the robots what holds them up on the ways of `task`. Returns how long the question must wait for that.
     pub(crate) fn brief_for(&mut self, task: &Task, cx: &Context<'_>) -> Duration {
-        if self.facts.trouble.is_none() {
+        if !self.briefings.send_before_bids(&self.facts, cx) {
             return Duration::ZERO;
         }
         self.facts.note_estimate(task, cx);
-        self.briefings.send_before_bids(cx);
         cx.config.gather.min(cx.config.auction / 2)
     }
 

@@ -15,9 +15,7 @@ impl Coordinator {
     /// A task may have become open.
     pub(super) fn offer(&mut self, task: TaskId, cx: &Context<'_>) {
         self.shortlists.note_change();
-        if !self.facts.trouble.is_none() {
-            self.briefings.send_before_bids(cx);
-        }
+        self.briefings.send_before_bids(&self.facts, cx);
         if self.facts.sells() {
             self.market.offer(task, &self.facts);
         } else if self.facts.tasks.get(task).is_some_and(|row| !row.is_owned()) {
