@@ -262,6 +262,7 @@ impl Leader {
             .as_mut()
             .is_some_and(|term| term.follow(store, &state.robots, rules, cx))
         {
+            self.surveyor.forget_waits();
             self.dispatcher.clear();
             state.term = Some(Term::begin(me, store, &mut state.robots, rules, cx));
             // The robots' reports must come first, or the planner takes all of them for obstacles.

@@ -131,7 +131,7 @@ impl Surveyor {
         })
     }
 
-    /// This witness leads no longer. The time until it leads again is no robot's wait.
+    /// A term has ended. The time until the next begins is no robot's wait.
     pub(super) fn forget_waits(&mut self) {
         self.overdue = SortedMap::new();
         self.waits = Default::default();
