@@ -50,15 +50,14 @@ pub(crate) fn compare(options: &Options, shared: &Shared) -> Result<ExitCode, Er
     let stop = stop_on_signal()?;
     let baseline = options.baseline.as_ref().map(|path| read_baseline(&study, path));
     let baseline = baseline.transpose()?.unwrap_or_default();
-    let earlier = shared.json.as_deref().filter(|_| options.resume);
-    if let Some(path) = earlier.filter(|path| !path.exists()) {
+    let mut earlier = shared.json.as_deref().filter(|_| options.resume);
+    if let Some(path) = earlier.take_if(|path| !path.exists()) {
         let path = path.to_string_lossy();
         eprintln!(
             "note: there is no {} yet, so all runs begin anew",
             fleet_files::text::printable(&path)
         );
     }
-    let earlier = earlier.filter(|path| path.exists());
     let mut records = earlier.map(Records::read).transpose()?.unwrap_or_default();
     let mut faults = work::run(&study, &mut records, shared, &stop);
     if !shared.quiet {
