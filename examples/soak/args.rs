@@ -21,6 +21,7 @@ Examples:
   soak                                               1000 small storms on all cores
   soak --seeds 500 --scale large                     fifty robots each
   soak --witnesses 5 --among-robots                  robots that are witnesses themselves
+  soak --among-robots --succession                   a fleet that replaces its witnesses
   soak --broken-assumptions                          lost folders, copied robots, other settings
   soak --of traffic --robots 12                      traffic control, on drawn maps
   soak --seed 17 --trace                             one storm, and all that happens in it
@@ -98,6 +99,15 @@ pub(crate) struct Args {
     /// The witnesses are robots, and not nodes of their own.
     #[arg(long, help_heading = "Storm")]
     among_robots: bool,
+
+    /// The fleet replaces its witnesses by itself. They also hand over, and die between the two steps.
+    #[arg(
+        long,
+        requires = "among_robots",
+        conflicts_with = "broken_assumptions",
+        help_heading = "Storm"
+    )]
+    pub(crate) succession: bool,
 
     /// Who decides who should do what.
     #[arg(long, value_enum, default_value_t = Strategy::Centralized, help_heading = "Storm")]
@@ -317,6 +327,9 @@ impl Args {
         }
         if self.among_robots {
             command += " --among-robots";
+        }
+        if self.succession {
+            command += " --succession";
         }
         if self.resources {
             command += " --resources";

@@ -83,6 +83,7 @@ impl Soak<'_> {
             invited: self.args.invited,
             resources: self.args.resources,
             broken_assumptions: self.args.broken_assumptions,
+            succession: self.args.succession,
             from,
             count,
             threads: self
@@ -165,6 +166,12 @@ impl Soak<'_> {
         if let Some(seed) = self.args.seed.filter(|_| self.args.trace) {
             tally.add(plan.run_one(seed, &mut Trace));
             return tally;
+        }
+        if plan.succession {
+            let names = fleet_core::sim::trial::COVERED_SUCCESSION.iter();
+            tally
+                .coverage
+                .extend(names.map(|name| (*name, Default::default())));
         }
         if plan.resources {
             tally

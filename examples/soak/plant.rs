@@ -16,6 +16,7 @@ pub(crate) fn parse(name: &str) -> Result<Bug, String> {
             .chain(Bug::OF_WALKERS.iter().copied())
             .chain(Bug::OF_HALLS.iter().copied())
             .chain(Bug::OF_HALTS.iter().copied())
+            .chain(Bug::OF_SUCCESSION.iter().copied())
             .chain(Bug::OF_VEHICLES)
     };
     let found = all().find(|bug| bug.name() == name);

@@ -43,6 +43,8 @@ pub(crate) struct Plan<'a> {
     pub(crate) invited: Option<u64>,
     /// Whether what is assumed of nodes is broken.
     pub(crate) broken_assumptions: bool,
+    /// Whether the fleet replaces its witnesses.
+    pub(crate) succession: bool,
     pub(crate) from: u64,
     pub(crate) count: u64,
     pub(crate) threads: usize,
@@ -54,7 +56,7 @@ impl Plan<'_> {
     /// The whole storm of a seed.
     pub(crate) fn storm(&self, seed: u64) -> Box<dyn Case> {
         if let Some(subject) = self.of {
-            return subject.draw(seed, self.scale);
+            return subject.draw(seed, self.scale, self.succession);
         }
         let mut storm = Storm::draw(seed, self.scale);
         storm.config.scheduling = self.scheduling;
@@ -66,6 +68,7 @@ impl Plan<'_> {
         }
         match self.broken_assumptions {
             true => Box::new(Astray::draw(storm)),
+            false if self.succession => Box::new(Astray::replacing_witnesses(storm)),
             false => Box::new(storm),
         }
     }

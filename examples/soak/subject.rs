@@ -1,6 +1,8 @@
 //! Storms of one part of the library. Those of settings and updates draw their own fleets from the seed.
 
 use clap::ValueEnum;
+use fleet_core::sim::halts::HaltStorm;
+use fleet_core::sim::movement::FloorStorm;
 use fleet_core::sim::trial::Case;
 use fleet_core::sim::{self, Scale};
 
@@ -48,14 +50,22 @@ impl Subject {
         ) || self == Subject::Vehicles && option != "among_robots"
     }
 
-    pub(crate) fn draw(self, seed: u64, scale: Scale) -> Box<dyn Case> {
+    pub(crate) fn draw(self, seed: u64, scale: Scale, succession: bool) -> Box<dyn Case> {
+        let floor = |storm: FloorStorm| {
+            Box::new(if succession {
+                storm.replacing_witnesses()
+            } else {
+                storm
+            })
+        };
         match self {
-            Subject::Halts => Box::new(sim::halts::HaltStorm::draw(seed, scale)),
+            Subject::Halts if succession => Box::new(HaltStorm::draw(seed, scale).replacing_witnesses()),
+            Subject::Halts => Box::new(HaltStorm::draw(seed, scale)),
             Subject::Settings => Box::new(sim::settings::SettingsStorm::draw(seed)),
             Subject::Updates => Box::new(sim::updates::UpdateStorm::draw(seed)),
-            Subject::Traffic => Box::new(sim::movement::FloorStorm::draw(seed, scale)),
-            Subject::Halls => Box::new(sim::movement::FloorStorm::draw_in_hall(seed, scale)),
-            Subject::Walkers => Box::new(sim::movement::FloorStorm::draw_with_walkers(seed, scale)),
+            Subject::Traffic => floor(FloorStorm::draw(seed, scale)),
+            Subject::Halls => floor(FloorStorm::draw_in_hall(seed, scale)),
+            Subject::Walkers => floor(FloorStorm::draw_with_walkers(seed, scale)),
             Subject::Vehicles => Box::new(fleet_vda5050::sim::VehicleStorm::draw(seed, scale)),
         }
     }

@@ -11,9 +11,10 @@ use serde::de::DeserializeOwned;
 
 use crate::config::Config;
 use crate::features::Features;
-use crate::ids::NodeId;
+use crate::ids::{NodeId, scramble_bytes};
 use crate::invalid::{Invalid, Problem, at_most};
 use crate::message::Setting;
+use crate::sorted::SortedSet;
 
 /// A setting that has different values on two nodes.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -41,6 +42,12 @@ struct Shared {
     /// Takes the value over, if it is one.
     write: fn(&mut Config, &[u8]) -> bool,
     show: fn(&Config) -> String,
+}
+
+impl Shared {
+    fn is_of_set(&self) -> bool {
+        ["edition", "witnesses", "successors"].contains(&self.key)
+    }
 }
 
 macro_rules! shared {
@@ -134,6 +141,33 @@ pub(crate) fn settings(config: &Config) -> Vec<Setting> {
     };
     let is_told = |setting: &Setting| (setting.key.as_str(), setting.value.as_slice()) != NO_RESOURCES;
     SHARED.iter().map(setting).filter(is_told).collect()
+}
+
+/// Whether `setting` is a field of [`Config`]. These seldom change, so a short introduction has only their hash.
+pub(crate) fn is_shared(setting: &Setting) -> bool {
+    SHARED.iter().any(|shared| shared.key == setting.key)
+}
+
+/// A hash of all that keeps a witness out if it differs, but for the set of witnesses. `own` are the node's other settings.
+pub(crate) fn setup(config: &Config, own: &Agreed, map: Option<u64>) -> u64 {
+    let vital = SHARED.iter().filter(|shared| shared.vital && !shared.is_of_set());
+    let values = Vec::from_iter(vital.map(|shared| (shared.read)(config)));
+    let own = SortedSet::from_iter(own.0.iter());
+    scramble_bytes(&encode(&(values, Vec::from_iter(own), map)))
+}
+
+/// The key under which a witness tells that it hears no earlier build.
+const CURRENT: &str = "current";
+
+pub(crate) fn current_setting() -> Setting {
+    Setting {
+        key: CURRENT.to_string(),
+        value: Vec::new(),
+    }
+}
+
+pub(crate) fn tells_all_are_current(theirs: &[Setting]) -> bool {
+    theirs.iter().any(|setting| setting.key == CURRENT)
 }
 
 /// The key under which a node tells the hash of its map.
@@ -280,10 +314,9 @@ fn told<'a>(shared: &Shared, theirs: &'a [Setting]) -> Option<&'a [u8]> {
 pub(crate) fn conflicts(config: &Config, theirs: &[Setting]) -> Vec<Difference> {
     let edition = &SHARED[0];
     let changing = told(edition, theirs).is_some_and(|other| other != (edition.read)(config));
-    let of_set = |shared: &Shared| ["edition", "witnesses", "successors"].contains(&shared.key);
     let vital = SHARED
         .iter()
-        .filter(|shared| shared.vital && !(changing && of_set(shared)));
+        .filter(|shared| shared.vital && !(changing && shared.is_of_set()));
     vital
         .filter_map(|shared| difference(shared, config, theirs))
         .collect()

@@ -87,6 +87,10 @@ impl Limiter {
         }
     }
 
+    pub(crate) fn is_limited(&self) -> bool {
+        self.total.rate > 0 || self.classes.iter().any(|(bucket, _)| bucket.rate > 0)
+    }
+
     /// Returns whether a frame may be sent, and counts it.
     pub(crate) fn admits(&mut self, outgoing: &Outgoing) -> bool {
         let (bucket, traffic) = &mut self.classes[outgoing.class as usize];

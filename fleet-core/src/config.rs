@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 use crate::ability::Abilities;
 use crate::allocate::Rule;
 use crate::bandwidth::Bandwidth;
+use crate::edition::Edition;
 use crate::ids::NodeId;
 use crate::invalid::{Invalid, Problem, at_most, in_range};
 use crate::ledger::{LeaseTerms, Rules};
@@ -226,7 +227,8 @@ pub struct Limits {
     pub tasks: usize,
     /// The most robots that a witness accepts. Default: 100,000.
     pub robots: usize,
-    /// The most bytes of a frame. Default: 65,536. The node drops longer frames.
+    /// The most bytes of a frame. Default: 65,536. At least 32. The node sends a longer message in pieces, and drops a
+    /// longer frame that arrives.
     pub frame: usize,
 }
 
@@ -249,6 +251,14 @@ impl Default for Limits {
 }
 
 impl Limits {
+    /// A piece of this many bytes is half head.
+    pub(crate) const LEAST_FRAME: usize = 32;
+
+    /// The most bytes of a message, which may come in pieces.
+    pub(crate) fn message(&self) -> usize {
+        self.frame.max(2 * Limits::default().frame)
+    }
+
     /// `items` in messages of this many at most, and of as many bytes as a frame may have, if each takes up to `bytes`.
     pub(crate) fn batches<T>(
         &self,
@@ -363,10 +373,14 @@ impl Config {
             ("limits.frame", self.limits.frame),
             ("attempts", self.attempts as usize),
         ];
-        match limits.into_iter().find(|(_, limit)| *limit == 0) {
-            Some((field, _)) => Err(Invalid::new(field, Problem::NotPositive(0.0))),
-            None => Ok(()),
+        if let Some((field, _)) = limits.into_iter().find(|(_, limit)| *limit == 0) {
+            return Err(Invalid::new(field, Problem::NotPositive(0.0)));
         }
+        if self.limits.frame < Limits::LEAST_FRAME {
+            let problem = Problem::Other("must be at least 32, or no piece of a message fits");
+            return Err(Invalid::new("limits.frame", problem));
+        }
+        Ok(())
     }
 
     /// The places of all chargers, the shared ones first.
@@ -415,6 +429,22 @@ impl Config {
     /// Returns the witnesses, as a [`Quorum`] that tells which of them are a majority.
     pub fn quorum(&self) -> Quorum {
         Quorum::new(self.edition, &self.witnesses, &self.successors)
+    }
+
+    /// The witnesses of these settings.
+    pub(crate) fn witness_set(&self) -> Edition {
+        Edition {
+            number: self.edition,
+            witnesses: self.witnesses.clone(),
+            successors: self.successors.clone(),
+            offered_boot: None,
+        }
+    }
+
+    pub(crate) fn set_witnesses(&mut self, edition: &Edition) {
+        self.edition = edition.number;
+        self.witnesses.clone_from(&edition.witnesses);
+        self.successors.clone_from(&edition.successors);
     }
 
     /// Takes the next step of a change of the set of witnesses.

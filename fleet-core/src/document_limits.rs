@@ -5,7 +5,7 @@
 pub const MAX_DOCUMENTS: usize = 64;
 /// Longest name of a document, in bytes.
 pub const MAX_NAME: usize = 64;
-/// Longest value of a document, in bytes. It must also fit into [a frame](crate::Limits::frame).
+/// Longest value of a document, in bytes. Beyond 2,048 it must also fit into [a frame](crate::Limits::frame).
 pub const MAX_VALUE: usize = 60_000;
 
 /// Why a node does not begin a write.

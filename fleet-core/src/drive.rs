@@ -304,7 +304,10 @@ impl<T: Transport, S: Storage> Driver<T, S> {
             match output {
                 Output::Store(entry) => self.append(&entry),
                 Output::Send(outgoing) if self.is_durable() => {
-                    self.refused += u64::from(self.transport.send(outgoing).is_err());
+                    if let Err(error) = self.transport.send(outgoing) {
+                        self.refused += 1;
+                        self.node.handle_refusal(error);
+                    }
                 }
                 Output::Send(_) => self.silenced += 1,
                 // To stop is never too early.

@@ -154,8 +154,8 @@ pub use domain::bundle;
 pub use domain::{ability, ids, limits, precedence};
 use domain::{action, custom, details, features, pricing, random, sorted, stop_result};
 use domain::{
-    bid, condition, epoch, holdup, invalid, load, objective, place, quorum, record, regime, robot, standing,
-    task, time, waiting,
+    bid, condition, edition, epoch, holdup, invalid, load, objective, place, quorum, record, regime, robot,
+    standing, task, time, waiting,
 };
 
 pub use ability::{Abilities, Ability};
@@ -166,6 +166,7 @@ pub use config::{Config, Limits, Scheduling};
 #[cfg(feature = "std")]
 pub use drive::StartError;
 pub use drive::{Body, Driver, Pilot, Progress};
+pub use edition::Edition;
 pub use epoch::Epoch;
 pub use holdup::Holdup;
 pub use ids::{NodeId, RobotId, TaskId};
@@ -178,12 +179,13 @@ pub use load::Load;
 pub use message::Drain;
 pub use node::turn::Turn;
 pub use node::{
-    ChangeError, ChangeId, ChargeError, ConfirmationId, Estimate, EstimateError, EstimateId, EstimatedBid,
-    Node, Report, ReportError, Subject,
+    ChangeError, ChangeId, ChargeError, ConfirmationId, CutOff, Estimate, EstimateError, EstimateId,
+    EstimatedBid, Node, Report, ReportError, RobotStatus, Subject, Succession, TaskEnd,
 };
 pub use objective::{Cost, Objective, Terms};
 #[allow(deprecated)]
 pub use old_names::Panel;
+pub use ordered_float;
 pub use output::{Event, Output, StopReason};
 pub use place::{Place, Point, Pose};
 pub use precedence::PrecedenceError;
@@ -198,6 +200,7 @@ pub use task::{Alone, Assurance, OnLoss, Priority, Stop, Task, TaskChange, TaskS
 pub use time::{Time, UtcTime};
 pub use transport::{MemoryNetwork, MemoryTransport, Transport};
 pub use travel::{Euclidean, Travel};
+pub use uuid;
 pub use waiting::{Obstacle, Unfit, Waiting};
 
 /// The model checks copy states all the time, and with the system's allocator that is a third of their work.

@@ -70,6 +70,11 @@ impl Delay {
 }
 
 impl Member {
+    /// The robot as it has introduced itself, with its restriction.
+    pub(crate) fn as_introduced(&self) -> Robot {
+        self.restriction.encode(&self.robot)
+    }
+
     /// Returns the robot as it introduced itself, with its last known place and charge.
     pub const fn robot(&self) -> &Robot {
         &self.robot
@@ -119,7 +124,7 @@ impl Member {
 }
 
 /// Whether a robot stands still because [people want it so](crate::Node::halt).
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, serde::Serialize, serde::Deserialize)]
 pub enum HaltState {
     /// The robot may move.
     Free,

@@ -306,6 +306,22 @@ pub enum Event {
     /// The robot has no need of the charger to which it was [sent](Self::Charge), and another robot may. Stop charging or
     /// driving there, and go on as an idle robot. It comes only after [`Node::allow_top_ups`](crate::Node::allow_top_ups).
     LeaveCharger,
+    /// The fleet has taken a step in [replacing](crate::Succession) a witness, and this node goes by that from now on.
+    Witnesses(crate::edition::Edition),
+    /// These witnesses have been silent for so long that the fleet would [replace](crate::Succession) them, but it needs a
+    /// majority for that. Unless only this node is cut off, a person must bring enough of them back.
+    MajorityLost(Vec<NodeId>),
+    /// Another node has [sent](crate::Node::send_message) this to the application.
+    #[non_exhaustive]
+    Message {
+        /// The sender, as the transport names it.
+        from: NodeId,
+        /// What it has sent.
+        bytes: Vec<u8>,
+    },
+    /// The queue of the transport stays full, although this node has slowed its repeats down as far as it can. The link is
+    /// too narrow for this fleet: widen it, or raise [`Config::heartbeat`](crate::Config::heartbeat).
+    LinkTooNarrow,
 }
 
 /// Why a node is kept out of the fleet.
@@ -528,7 +544,8 @@ impl Outbox {
         self.outputs.push_back(Output::Store(entry));
     }
 
-    fn push(&mut self, to: Destination, class: Class, message: &Message) {
+    /// To other nodes.
+    pub(crate) fn push(&mut self, to: Destination, class: Class, message: &Message) {
         self.push_frames(to, class, frames(message, &[], 0));
     }
 

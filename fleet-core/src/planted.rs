@@ -124,6 +124,12 @@ pub enum Bug {
     BelieveRestart,
     /// A body outside its room stops no other robot.
     IgnoreIntruder,
+    /// A leader takes the next set of witnesses before a majority has stored it.
+    EditionWithoutVote,
+    /// A leader takes the second step of a change of witnesses at once.
+    EarlyHandover,
+    /// A robot that becomes a witness votes without the memory of the others.
+    BlankSuccessor,
 }
 
 impl Bug {
@@ -200,6 +206,9 @@ impl Bug {
     /// The known bugs that storms with walking bodies find.
     pub const OF_WALKERS: &[Bug] = &[Bug::BelieveJump, Bug::BelieveRestart, Bug::IgnoreIntruder];
 
+    /// The known bugs of a fleet that replaces its witnesses.
+    pub const OF_SUCCESSION: &[Bug] = &[Bug::EditionWithoutVote, Bug::EarlyHandover, Bug::BlankSuccessor];
+
     /// The known bugs that storms of updates find.
     pub const OF_UPDATES: [Bug; 5] = [
         Bug::UpdateAtWork,
@@ -252,6 +261,9 @@ impl Bug {
             Bug::BelieveJump => "believe-jump",
             Bug::BelieveRestart => "believe-restart",
             Bug::IgnoreIntruder => "ignore-intruder",
+            Bug::EditionWithoutVote => "edition-without-vote",
+            Bug::EarlyHandover => "early-handover",
+            Bug::BlankSuccessor => "blank-successor",
             Bug::DriveUnsafe => "drive-unsafe",
             Bug::NoWayBack => "no-way-back",
             Bug::GrantBeforeStoring => "grant-before-storing",

@@ -122,7 +122,7 @@ pub(crate) fn decode_with_results(
 pub(crate) fn extension(frame: &[u8]) -> Option<u8> {
     match frame {
         [VERSION, DETAILED, ..] => None,
-        [VERSION, kind @ (64..=66 | 68 | 71..=80), ..] => Some(*kind),
+        [VERSION, kind @ (64..=66 | 68 | 71..=85), ..] => Some(*kind),
         _ => None,
     }
 }

@@ -1,6 +1,7 @@
 //! All tests of this crate, as one program: each further program would have to be linked, and would run after the others.
 
 mod allocators;
+mod alone;
 mod assignment;
 mod auction;
 mod canaries;

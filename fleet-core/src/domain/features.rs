@@ -36,6 +36,10 @@ impl Features {
     pub(crate) const TOP_UP: Features = Features(1 << 12);
     /// A robot takes briefings with a table of what holds it up on its ways.
     pub(crate) const HOLDUPS: Features = Features(1 << 13);
+    /// A node puts frames together from pieces, reads short introductions, and needs no copies for earlier builds.
+    pub(crate) const PIECES: Features = Features(1 << 14);
+    /// A node reads the frames of requests, of observers and of the succession of witnesses.
+    pub(crate) const REQUESTS: Features = Features(1 << 15);
     /// Those of this build.
     pub(crate) const OWN: Features = Self::COMMITMENTS
         .and(Self::PRESENCE)
@@ -50,7 +54,9 @@ impl Features {
         .and(Self::LANE_LIMITS)
         .and(Self::PRICES)
         .and(Self::TOP_UP)
-        .and(Self::HOLDUPS);
+        .and(Self::HOLDUPS)
+        .and(Self::PIECES)
+        .and(Self::REQUESTS);
 
     pub(crate) const fn and(self, other: Features) -> Features {
         Features(self.0 | other.0)

@@ -64,6 +64,9 @@ pub enum Problem {
     /// Any other problem, in words.
     #[error("{0}")]
     Other(&'static str),
+    /// The link is slower than the bits a second that the idle fleet needs.
+    #[error("is below the {0} bit/s of the fleet's heartbeats alone: widen the link, or raise `heartbeat`")]
+    TooSlow(u64),
 }
 
 impl Invalid {

@@ -11,6 +11,7 @@ pub mod bundle;
 pub(crate) mod condition;
 pub(crate) mod custom;
 pub(crate) mod details;
+pub(crate) mod edition;
 pub(crate) mod epoch;
 pub(crate) mod features;
 pub(crate) mod holdup;

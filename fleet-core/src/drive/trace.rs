@@ -184,6 +184,12 @@ impl<'a> Line<'a> {
             Event::OwnPrices { task, robots } => {
                 Line::debug("robots had own prices").task(*task).detail(robots)
             }
+            Event::Witnesses(edition) => Line::info("the fleet replaces a witness").detail(edition),
+            Event::MajorityLost(silent) => {
+                Line::error("most witnesses are lost: a person must bring them back").detail(silent)
+            }
+            Event::Message { from, .. } => Line::debug("a message has arrived").detail(from),
+            Event::LinkTooNarrow => Line::error("the link is too narrow: widen it, or raise `heartbeat`"),
             Event::LeaveCharger => Line::debug("leave the charger").robot(me),
             Event::Unsold { task, declined } => {
                 let line = Line::debug("no robot can take the task now");

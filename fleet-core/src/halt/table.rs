@@ -116,6 +116,14 @@ impl Table {
         }
     }
 
+    /// Keeps what a robot knows that is no witness: the names of the halts that cover it. Nobody would tell it of the end
+    /// of the others.
+    pub(crate) fn keep_only(&mut self, robot: RobotId) {
+        let named = |halt: &Halt| (halt.id, Halt::named(halt.id, robot).locked(halt.is_locked()));
+        let own = self.covering(robot).map(named).collect();
+        self.has_changed |= core::mem::replace(&mut self.halts, own) != self.halts;
+    }
+
     /// Keeps the ended halts that fit into a quarter of `room`, the latest first.
     pub(crate) fn trim(&mut self, room: usize) {
         let ended = self.halts.values().filter(|halt| !halt.is_in_force());

@@ -121,6 +121,13 @@ impl Claimant {
         self.leases.insert(task, lease);
     }
 
+    /// The claim to `task` counts as granted by one witness.
+    pub(crate) fn touch(&mut self, task: TaskId) {
+        if let Some(lease) = self.leases.get_mut(&task) {
+            lease.touched = true;
+        }
+    }
+
     /// Ends the claim to `task`, and returns it; `None` if there was none.
     pub fn drop(&mut self, task: TaskId) -> Option<Lease> {
         self.leases.remove(&task)

@@ -85,6 +85,8 @@ pub enum Entry {
     Presence(crate::resource::PresenceRecord),
     /// What a robot may have done for a task, and what it carries. Only tasks that need a commitment write this.
     Commitment(Box<super::Commitment>),
+    /// The node goes by these witnesses from now on. Only a fleet that has [replaced](crate::Succession) one writes this.
+    Witnesses(crate::edition::Edition),
 }
 
 /// Why bytes could not be read as an entry.

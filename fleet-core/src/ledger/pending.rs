@@ -131,6 +131,13 @@ impl Witness {
         }
     }
 
+    /// Nothing that `from` has stored counts any more.
+    pub(super) fn drop_all_agreements(&mut self, from: NodeId) {
+        for pending in self.pending.values_mut() {
+            pending.agree.remove(&from);
+        }
+    }
+
     /// Stores `record` in place of another content, unless that is accepted.
     pub(super) fn change_vote(&mut self, record: &TaskRecord, now: Time) {
         let task = record.task.id();

@@ -10,7 +10,7 @@ use crate::ids::{NodeId, RobotId, TaskId};
 use crate::message::{News, Refusal};
 use crate::planted::{self, Bug};
 use crate::record::{Order, Phase, TaskRecord, TaskState};
-use crate::task::Task;
+use crate::task::{Assurance, Task};
 use crate::time::{Time, UtcTime};
 
 impl Witness {
@@ -231,6 +231,10 @@ impl Witness {
         };
         if known.record.state.phase.is_terminal() && known.record.state.epoch >= epoch {
             return Said::Kept;
+        }
+        // A robot that is cut off begins such a task without a grant, so its news does not show that a majority has it.
+        if !known.record.state.is_accepted() && known.record.task.assurance() == Assurance::BestEffort {
+            return Said::Unheard;
         }
         let done = *news == News::Done;
         // Of a record with a higher epoch the end would be lost, also where the promise is: it may have been forgotten.

@@ -19,6 +19,8 @@ pub(super) struct Recovery {
     pub(super) has_memory: bool,
     /// Whether it may count on robots to tell what they know.
     pub(super) asks_robots: bool,
+    /// Whether it was made a witness while it ran, so that no vote of an earlier start can be under way.
+    is_newcomer: bool,
     /// What robots have told, in case most witnesses remember nothing.
     recalled: SortedMap<TaskId, TaskRecord>,
     /// What each of the others has under the ids of the tasks that are not accepted.
@@ -49,6 +51,14 @@ impl Witness {
     /// Nobody knows whether this witness has worked before. It takes part as if it had, and had lost its memory.
     pub(crate) fn forget_all(&mut self) {
         self.recovery = Some(Recovery::default());
+    }
+
+    /// This start is new among the witnesses.
+    pub(crate) fn begin_as_newcomer(&mut self) {
+        self.recovery = Some(Recovery {
+            is_newcomer: true,
+            ..Recovery::default()
+        });
     }
 
     /// Robots will tell what they know, if this witness has lost its memory.
@@ -131,7 +141,8 @@ impl Witness {
                 None => ended.extend(self.ledger.state(task).map(|state| (task, state.clone()))),
             }
         }
-        let ready = self.is_ready();
+        // The witness that has finished first must still count as new for the others, which may hear nobody else.
+        let ready = self.is_ready() && self.founders.get(&from) != Some(&boot);
         let memory = Between::Memory {
             boot,
             after,
@@ -227,7 +238,8 @@ impl Witness {
             .ids()
             .iter()
             .all(|peer| recovery.complete.contains_key(peer));
-        let is_first = self.boot == 1 && (!recovery.asks_robots || self.rules.is_new(self.me));
+        let is_first =
+            recovery.is_newcomer || (self.boot == 1 && (!recovery.asks_robots || self.rules.is_new(self.me)));
         let enough = is_first && quorum.is_in_every_majority(self.me, remembers);
         let others_decide = quorum.is_majority(remembers);
         // Where most remember nothing, and the others are not there, there is nothing to wait for: the fleet begins, or
@@ -248,6 +260,13 @@ impl Witness {
         }
         recovery.has_memory = true;
         let recalled = core::mem::take(&mut recovery.recalled);
+        let blank = recovery
+            .complete
+            .iter()
+            .filter(|(_, remembers)| nothing && !**remembers);
+        self.founders = blank
+            .map(|(peer, _)| (*peer, self.peers.last_sign(*peer).0))
+            .collect();
         for votes in core::mem::take(&mut recovery.votes).values() {
             if let Some(record) = favourite(&Vec::from_iter(votes.values())) {
                 self.change_vote(record, now);

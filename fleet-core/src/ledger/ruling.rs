@@ -33,6 +33,12 @@ pub(super) struct Ruling {
     tries: u32,
 }
 
+impl Ruling {
+    pub(super) fn drop_vote(&mut self, witness: NodeId) {
+        self.yes.remove(&witness);
+    }
+}
+
 /// What another asked for too early, by little.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Owed {
@@ -59,7 +65,8 @@ impl Witness {
         now: Time,
     ) -> bool {
         self.begin(now);
-        let Some(known) = self.ledger.get(task).filter(|known| !known.record.state.settled) else {
+        let known = self.ledger.get(task).filter(|_| self.has_vote());
+        let Some(known) = known.filter(|known| !known.record.state.settled) else {
             return false;
         };
         let epoch_bound = epoch_bound.max(known.promise.epoch).max(known.record.state.epoch);

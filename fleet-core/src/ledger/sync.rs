@@ -28,7 +28,7 @@ impl Witness {
     ///
     /// Two witnesses may lead for a moment, or on the two sides of a partition. That costs messages and nothing else.
     pub fn leads(&self, now: Time) -> bool {
-        self.is_ready() && self.peers.rank(self.me, &self.rules, now) == 0
+        self.is_ready() && self.has_vote() && self.peers.rank(self.me, &self.rules, now) == 0
     }
 
     /// Returns the witness that leads, as far as this one knows.
@@ -84,6 +84,16 @@ impl Witness {
     /// Replaces the set of witnesses. What this witness has promised stays promised.
     pub fn change_quorum(&mut self, quorum: Quorum, now: Time) {
         self.begin(now);
+        // In the editions that this witness has missed, another one may have left and come back without its memory.
+        let is_next = quorum.edition().checked_sub(1) == Some(self.rules.panel.edition());
+        for witness in self.peers.ids() {
+            if !is_next || quorum.seat(witness).is_none() {
+                self.drop_all_agreements(witness);
+                self.rulings
+                    .values_mut()
+                    .for_each(|ruling| ruling.drop_vote(witness));
+            }
+        }
         self.rules.panel = quorum;
         self.peers.change(self.me, &self.rules, now);
         self.contests.values_mut().for_each(|contest| contest.clear());
@@ -108,10 +118,41 @@ impl Witness {
         quorum.is_majority_of_present(settled) && quorum.is_majority_of_successors(ready)
     }
 
-    pub(super) fn beat(&mut self, now: Time) {
-        let number = self.peers.beat(now);
+    fn sums_of_sign(&self) -> Vec<(Scope, u64)> {
         let mut sums = alloc::vec![(Scope::ALL, self.ledger.sum(Scope::ALL))];
         sums.extend(self.peers.statement.map(Statement::as_sum));
+        sums
+    }
+
+    /// Tells an observer what it asks for, and takes nothing over from it.
+    pub(crate) fn answer_observer(&mut self, from: NodeId, message: Between) {
+        match message {
+            Between::Digest(sign) if sign.number > 0 => {
+                let mut answer = self.digest(from, sign.number, self.sums_of_sign());
+                if let Between::Digest(own) = &mut answer {
+                    own.echo = (sign.boot, sign.number);
+                }
+                self.send(from, answer);
+            }
+            _ if !self.is_ready() => {}
+            Between::Digest(digest) => self.look_into(from, &digest.sums),
+            Between::Records {
+                records,
+                scope,
+                echo: true,
+            } => {
+                let told = records.iter().take(self.rules.batch);
+                let known: SortedSet<TaskId> = told.map(|record| record.task.id()).collect();
+                self.answer(from, known.iter().copied(), &known, scope);
+            }
+            Between::Ask(tasks) => self.on_ask(from, &tasks),
+            Between::Since { boot, from: number } if boot == self.boot => self.on_since(from, number),
+            _ => {}
+        }
+    }
+
+    pub(super) fn beat(&mut self, now: Time) {
+        let (number, sums) = (self.peers.beat(now), self.sums_of_sign());
         for peer in self.peers.ids() {
             let digest = self.digest(peer, number, sums.clone());
             self.send(peer, digest);
@@ -231,7 +272,7 @@ impl Witness {
     }
 
     fn comes_after(&self, other: NodeId) -> bool {
-        self.rules.panel.seat(self.me) > self.rules.panel.seat(other)
+        !self.has_vote() || self.rules.panel.seat(self.me) > self.rules.panel.seat(other)
     }
 
     /// `from` has the very same live tasks, standing the same way.

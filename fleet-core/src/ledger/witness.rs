@@ -100,6 +100,8 @@ pub struct Witness {
     pub(super) recovery: Option<Recovery>,
     /// Most witnesses remembered nothing when this one began: robots know more.
     pub(super) counts_on_robots: bool,
+    /// The witnesses that remembered nothing then either, with their restart counts.
+    pub(super) founders: SortedMap<NodeId, u32>,
     /// Whether it has forgotten that some task has ended.
     pub(super) has_forgotten: bool,
     /// Whether the witness began without entries, and has not ticked since.
@@ -151,6 +153,7 @@ impl Witness {
             ledger: Ledger::default(),
             recovery: None,
             counts_on_robots: false,
+            founders: SortedMap::new(),
             has_forgotten: false,
             is_journal_empty: false,
             pending: SortedMap::new(),
@@ -170,7 +173,7 @@ impl Witness {
             out: VecDeque::new(),
         };
         let mut entries = entries.into_iter().peekable();
-        let had_memory = boot > 1 || witness.rules.is_new(me);
+        let had_memory = (boot > 1 && witness.has_vote()) || witness.rules.is_new(me);
         witness.is_journal_empty = entries.peek().is_none();
         witness.recovery = (had_memory && witness.is_journal_empty).then(Recovery::default);
         entries.for_each(|entry| witness.replay(entry));
@@ -211,6 +214,7 @@ impl Witness {
             | Entry::Commitment(_)
             | Entry::Document { .. }
             | Entry::Resource(_)
+            | Entry::Witnesses(_)
             | Entry::Presence(_) => {}
             Entry::Lost => self.recovery = Some(Recovery::default()),
             Entry::Regained => self.recovery = None,
@@ -293,6 +297,11 @@ impl Witness {
     /// run. `None` if its memory is whole.
     pub fn grants_from(&self) -> Option<Time> {
         self.recovery.as_ref().map(|recovery| recovery.until)
+    }
+
+    /// An observer has none, and neither has a witness that was replaced.
+    pub(super) fn has_vote(&self) -> bool {
+        self.rules.panel.seat(self.me).is_some()
     }
 
     pub(super) fn grants(&self, now: Time) -> bool {

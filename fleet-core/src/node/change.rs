@@ -11,13 +11,14 @@ use crate::time::Time;
 impl Node {
     /// Takes one step of a change of witnesses. Each change has two steps, and each step raises `edition` by one.
     ///
-    /// 1. Call this on every node, with the present `witnesses` and the new ones as `successors`. Start the new
-    ///    witnesses with the settings of this step.
+    /// 1. Call this on every node, with the present `witnesses` and the new ones as `successors`. A running robot
+    ///    among the new ones becomes a witness by this call. Start the others with the settings of this step.
     /// 2. When [`can_complete_change`](Self::can_complete_change) is true at every witness, old and new, call this on
     ///    every node again. The new ones are the `witnesses` now, and `successors` is empty. Then shut down the old
     ///    witnesses.
     ///
-    /// A node that has missed a step is granted nothing until it has caught up.
+    /// A node that has missed a step is granted nothing until it has caught up. After
+    /// [`manage_witnesses`](Self::manage_witnesses), the fleet takes both steps by itself, and refuses this call.
     ///
     /// # Errors
     /// If the step is not the next one, or comes too early. Nothing has changed then.
@@ -29,22 +30,18 @@ impl Node {
         successors: Vec<NodeId>,
     ) -> Result<(), Invalid> {
         self.note(|| Input::Witnesses(now, edition, witnesses.clone(), successors.clone()));
+        if self.extensions.rotation.rules.is_some() {
+            let problem = Problem::Other("are changed by the fleet itself: call `hand_over` instead");
+            return Err(Invalid::new("witnesses", problem));
+        }
         let mut config = self.config.clone();
         config.follow(edition, witnesses, successors)?;
         config.check()?;
-        let is_early = config.successors.is_empty() && !self.can_complete_change(now);
-        if let Some(coordinator) = &mut self.coordinator {
-            if is_early {
-                let problem = Problem::Other("cannot take over yet: not all of them are ready");
-                return Err(Invalid::new("successors", problem));
-            }
-            coordinator.change_quorum(config.quorum(), now);
+        if self.config.is_witness(self.id) && config.successors.is_empty() && !self.can_complete_change(now) {
+            let problem = Problem::Other("cannot take over yet: not all of them are ready");
+            return Err(Invalid::new("successors", problem));
         }
-        if let Some(robot) = &mut self.robot {
-            robot.change_quorum(config.quorum());
-        }
-        self.config = config;
-        self.refresh_config();
+        self.go_by(&config.witness_set(), true, now);
         Ok(())
     }
 

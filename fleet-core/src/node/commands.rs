@@ -126,6 +126,7 @@ impl Node {
         self.see_absence(now, false);
         let takes_part = self.takes_part() && !self.gate.is_unsure();
         self.with(now, travel, |parts, cx| match &mut parts.coordinator {
+            Some(_) if parts.extensions.observer.is_some() => Err(SubmitError::NotCoordinator),
             Some(_) if !takes_part => Err(SubmitError::NotReady),
             Some(coordinator) => order(coordinator, cx),
             None => Err(SubmitError::NotCoordinator),

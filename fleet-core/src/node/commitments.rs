@@ -107,7 +107,9 @@ impl Node {
         self.with(now, travel, |parts, cx| {
             match (&mut parts.robot, &mut parts.coordinator) {
                 (Some(own), _) if robot.node() == parts.id => Ok(own.clear_load(task, cx)),
-                (_, Some(coordinator)) => Ok(coordinator.clear_load(robot, task, cx)),
+                (_, Some(coordinator)) if parts.extensions.observer.is_none() => {
+                    Ok(coordinator.clear_load(robot, task, cx))
+                }
                 _ => Err(SubmitError::NotCoordinator),
             }
         })

@@ -1,5 +1,6 @@
 //! Lends a node's parts to one input, and lets each of them do what follows from it.
 
+use super::observer::ObserverMessage;
 use super::{Node, Parts};
 use crate::config::Config;
 use crate::context::Context;
@@ -10,6 +11,7 @@ use crate::stop_result::StopResult;
 use crate::time::Time;
 use crate::travel::{HeldUp, Travel};
 use crate::urgency::PriorityScheme;
+use crate::wire;
 
 impl Node {
     /// Returns the settings that this node uses at present, with the built-in parameters and the resources of the
@@ -102,8 +104,37 @@ impl Parts<'_> {
         self.keep_results(results, cx);
     }
 
-    pub(super) fn handle_message(&mut self, from: NodeId, message: Message, cx: &mut Context<'_>) {
+    /// Handles a frame about observers, and the frame of a robot that may be in it.
+    pub(super) fn handle_for_observer(
+        &mut self,
+        from: NodeId,
+        message: ObserverMessage,
+        cx: &mut Context<'_>,
+    ) {
+        let Some((sender, frame)) = self.handle_observer(from, message, cx) else {
+            return;
+        };
+        match wire::extension(&frame) {
+            Some(_) => self.handle_extension(sender, &frame, cx),
+            None => match wire::decode(&frame, cx.config.limits.message()) {
+                Ok(message) => self.handle_message(sender, message, cx),
+                Err(error) => self.drops.add_unreadable(error, &frame, from),
+            },
+        }
+    }
+
+    pub(super) fn handle_message(&mut self, from: NodeId, mut message: Message, cx: &mut Context<'_>) {
         let from_witness = cx.config.is_witness(from);
+        if self.is_observed_by(from) && !from_witness {
+            if let (Message::Witness(_, between), Some(coordinator)) = (message, self.coordinator.as_mut()) {
+                coordinator.answer_observer(from, between, cx);
+            }
+            return;
+        }
+        self.pass_on_message(from, &message, cx);
+        if let Message::Heard(heard) = &mut message {
+            self.extensions.apart.excuse(heard);
+        }
         self.count_misdirected(from, &message, cx.config);
         self.receive_from_witness(from, &message, cx);
         self.receive(from, &message, cx);

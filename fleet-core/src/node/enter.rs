@@ -7,6 +7,7 @@ use super::mode::Ladder;
 use super::recording::Input;
 use super::register::{Passage, patience};
 use super::robot::RobotRole;
+use super::short_introduction::{KIND as SHORT, Short};
 use super::{Node, Parts};
 use crate::agreement;
 use crate::ids::{NodeId, RobotId};
@@ -18,11 +19,18 @@ use crate::planted::{self, Bug};
 use crate::regime::Regime;
 use crate::strategy::{Coordinator, Distributed};
 use crate::time::Time;
-use crate::transport::Class;
+use crate::transport::{Class, Destination};
 use crate::travel::{HeldUp, Travel};
 
 /// This many heartbeats pass between two introductions of a witness that takes part.
 const SELDOM: u32 = 10;
+
+/// Whether an introduction has the shared settings, or only their hash.
+#[derive(Clone, Copy)]
+pub(super) enum Form {
+    Whole,
+    Short,
+}
 
 impl Node {
     /// Makes the node ask the other nodes before it takes part in the fleet. Call this before any other use of the
@@ -155,7 +163,8 @@ impl Node {
     /// A witness that starts without its memory first gets it from the others. `false` if this node is no witness.
     pub fn is_ready(&self) -> bool {
         let ready = |coordinator: &Coordinator| coordinator.witness().is_ready();
-        let is_sure = self.takes_part() && !self.gate.is_unsure();
+        // An observer knows nothing by itself.
+        let is_sure = self.is_admitted() && (self.extensions.observer.is_none() || self.leader().is_some());
         is_sure && self.coordinator.as_ref().is_some_and(ready)
     }
 
@@ -226,11 +235,29 @@ impl Node {
         self.out.store(Entry::Started(boot));
     }
 
+    /// Another process says who it is, without its settings. If this node does not know them, it asks.
+    pub(super) fn introduced_shortly(
+        &mut self,
+        now: Time,
+        from: NodeId,
+        short: Short,
+        travel: &mut dyn Travel,
+    ) {
+        let own = agreement::settings(&self.config);
+        if let Some(other) = short.completed([&own, self.gate.settings_of(from)]) {
+            return self.introduced(now, (from, Form::Short), &other, travel);
+        }
+        let register = &mut self.gate.register;
+        if register.get(from).is_none() || register.may_contradict(from, now, &self.config) {
+            self.introduce(now, &[from], None);
+        }
+    }
+
     /// Another process says who it is.
     pub(super) fn introduced(
         &mut self,
         now: Time,
-        from: NodeId,
+        (from, form): (NodeId, Form),
         other: &Introduction,
         travel: &mut dyn Travel,
     ) {
@@ -246,6 +273,9 @@ impl Node {
             self.extensions.movement.learn(from, controls, &self.config);
         }
         let mut met = self.gate.meet(from, other, self.boot, now, &self.config);
+        if !self.config.is_witness(self.id) || !self.gate.register.is_current(from) {
+            self.see_builds(now);
+        }
         self.exchange_halts(now, (from, is_witness), other, travel);
         // Of two processes of one name, only the one that works has a vote.
         if met.admission.rival.is_none() && self.receive_calendar(now, from, other) {
@@ -282,7 +312,7 @@ impl Node {
         let due = asks || (objects && self.gate.register.may_contradict(from, now, &self.config));
         if other.process.is_some() && due {
             let answer = self.introduction(now, false, Some((from, met.admission)), Some(other));
-            self.out.send_each(&[from], Class::Control, answer);
+            self.send_introduction(Destination::Node(from), answer, form);
         }
         if other.blank && is_witness && self.takes_part() {
             self.with(now, travel, |parts, cx| parts.send_known_tasks(from, cx));
@@ -334,7 +364,9 @@ impl Node {
                     taught = true;
                     self.leave(now, travel);
                     let settings = self.gate.settings_of(witness).to_vec();
+                    let before = self.config.witness_set();
                     let adopted = agreement::adopt(&mut self.config, &settings);
+                    self.keep_later_edition(&before, now);
                     self.refresh_config();
                     match adopted {
                         Ok(differences) => self.adopted(witness, differences),
@@ -391,7 +423,9 @@ impl Node {
         if let Some(robot) = &self.robot {
             self.robot = Some(robot.begin_anew(boot, self.gate.first_ask(), config));
         }
-        if config.is_witness(self.id) {
+        if self.extensions.observer.is_some() {
+            self.coordinator = Some(Coordinator::new(self.id, boot, config));
+        } else if config.is_witness(self.id) {
             let mut coordinator = self.remembered();
             coordinator.ask_robots();
             self.coordinator = Some(coordinator);
@@ -472,15 +506,16 @@ impl Node {
 
     /// Says who this process is, to those to whom that matters, when that is due.
     fn introduce_to_all(&mut self, now: Time) {
-        let config = &self.config;
+        let retry = self.config().retry;
         if !self.gate.inside {
-            self.gate.next = now + config.retry;
-            return self.introduce_round(now, config.quorum().all().to_vec());
+            self.gate.next = now + retry;
+            return self.introduce_round(now, self.config.quorum().all().to_vec());
         }
+        self.see_builds(now);
         let asked = self.ask_robots(now);
         if now >= self.gate.next_round {
             let pace = match self.gate.is_unsure() || self.gate.is_doubted(now, &self.config) {
-                true => self.config.retry,
+                true => retry,
                 false => self.config.heartbeat * SELDOM,
             };
             self.gate.next_round = now + pace;
@@ -498,19 +533,41 @@ impl Node {
         };
     }
 
+    fn see_builds(&mut self, now: Time) {
+        self.gate.are_all_current = self.gate.register.are_all_current(self.id, now, &self.config);
+    }
+
     /// A witness tells all, others these witnesses; a newcomer, who does not know them, all neighbours.
-    fn introduce_round(&mut self, now: Time, witnesses: Vec<NodeId>) {
-        if self.config.is_witness(self.id) {
-            let others: Vec<NodeId> = self.config.quorum().all().to_vec();
-            self.introduce(now, &others, None);
-            let message = self.introduction(now, false, None, None);
-            self.out.robots(Class::Control, &message);
-        } else {
-            self.introduce(now, &witnesses, None);
+    fn introduce_round(&mut self, now: Time, mut witnesses: Vec<NodeId>) {
+        let own = self.introduction(now, false, None, None);
+        let is_witness = self.config.is_witness(self.id);
+        if is_witness {
+            witnesses = self.config.quorum().all().to_vec();
+        }
+        let form = |node: &Node, is_current: bool| match node.gate.inside && is_current {
+            true => Form::Short,
+            false => Form::Whole,
+        };
+        let me = self.id;
+        for witness in witnesses.into_iter().filter(|witness| *witness != me) {
+            let form = form(self, self.gate.register.is_current(witness));
+            self.send_introduction(Destination::Node(witness), own.clone(), form);
+        }
+        if is_witness {
+            let form = form(self, self.gate.are_all_current);
+            self.send_introduction(Destination::Robots, own.clone(), form);
         }
         if self.gate.is_newcomer {
-            let message = self.introduction(now, false, None, None);
-            self.out.neighbours(Class::Control, &message);
+            self.send_introduction(Destination::Near, own, Form::Whole);
+        }
+    }
+
+    fn send_introduction(&mut self, to: Destination, own: Introduction, form: Form) {
+        match form {
+            Form::Whole => self.out.push(to, Class::Control, &Message::Introduction(own)),
+            Form::Short => self
+                .out
+                .send_extension(to, Class::Control, SHORT, &Short::of(own)),
         }
     }
 
@@ -519,7 +576,7 @@ impl Node {
         let unreported = self.coordinator.as_mut().map(Coordinator::ask_unreported);
         let unreported: Vec<NodeId> = unreported.into_iter().flatten().map(RobotId::node).collect();
         if !unreported.is_empty() {
-            let message = self.introduction(now, true, None, None);
+            let message = Message::Introduction(self.introduction(now, true, None, None));
             self.out.send_each(&unreported, Class::Control, message);
         }
         !unreported.is_empty()
@@ -540,7 +597,7 @@ impl Node {
         blank: bool,
         answer: Option<(NodeId, Admission)>,
         question: Option<&Introduction>,
-    ) -> Message {
+    ) -> Introduction {
         let (to, answer) = answer.unzip();
         let ask = self
             .robot
@@ -556,18 +613,19 @@ impl Node {
         introduction
             .settings
             .extend(to.and_then(|to| self.halts_setting(to)));
-        Message::Introduction(introduction)
+        introduction
     }
 
     fn introduce(&mut self, now: Time, to: &[NodeId], answer: Option<Admission>) {
         let to: Vec<NodeId> = to.iter().copied().filter(|node| *node != self.id).collect();
-        let message = self.introduction(now, false, to.first().copied().zip(answer), None);
-        self.out.send_each(&to, Class::Control, message);
+        let own = self.introduction(now, false, to.first().copied().zip(answer), None);
+        self.out
+            .send_each(&to, Class::Control, Message::Introduction(own));
     }
 
     pub(super) fn take_part(&mut self, boot: u32) {
         self.boot = boot;
-        if self.config.strategy.robots_choose() {
+        if self.config.strategy.robots_choose() && self.extensions.observer.is_none() {
             let plan = self.robot.as_ref().map(RobotRole::schedule);
             let strategy = self.config.strategy;
             self.distributed = Some(Distributed::new(self.id, boot, plan, strategy, &self.config));

@@ -35,6 +35,14 @@ pub(super) struct Extensions {
     pub(super) confirmations: super::confirmation::Attempts,
     pub(super) halts: super::halts::Halts,
     pub(super) orders: super::orders::Orders,
+    pub(super) rotation: super::succession::Rotation,
+    pub(super) rights: crate::orders::Rights,
+    pub(super) client: super::requests::Client,
+    pub(super) awaited: super::requests::Awaited,
+    /// `None` unless this node is one.
+    pub(super) observer: Option<super::observer::Observer>,
+    pub(super) observers: super::observer::Observers,
+    pub(super) apart: super::cut_off::Apart,
 }
 
 impl Extensions {
@@ -66,12 +74,15 @@ impl Extensions {
             .chain(self.confirmations.next_timeout())
             .chain(self.halts.next_timeout())
             .chain(self.orders.next_timeout())
+            .chain(self.awaited.next)
+            .chain(self.observer.as_ref().map(|observer| observer.next))
             .min()
     }
 }
 
 impl Parts<'_> {
     pub(super) fn handle_extension(&mut self, from: NodeId, frame: &[u8], cx: &mut Context<'_>) {
+        self.pass_on_extension(from, frame, cx);
         if let Err(error) = self.route_extension(from, frame, cx) {
             self.drops.add_unreadable(error, frame, from);
         }
@@ -83,7 +94,7 @@ impl Parts<'_> {
         frame: &[u8],
         cx: &mut Context<'_>,
     ) -> Result<(), FrameError> {
-        let limit = cx.config.limits.frame;
+        let limit = cx.config.limits.message();
         match wire::extension(frame) {
             Some(store::KIND) => self.handle_store(from, wire::decode_extension(frame, limit)?, cx),
             Some(crate::resource::KIND) => {
@@ -148,6 +159,8 @@ impl Parts<'_> {
         if let Some(robot) = self.robot {
             robot.step_commitments(cx);
         }
+        self.step_observer(cx);
+        self.step_cut_off(cx);
         self.step_prices(cx);
         self.step_top_ups(cx);
         self.step_orders(cx);

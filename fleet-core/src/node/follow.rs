@@ -9,8 +9,11 @@ impl Parts<'_> {
     /// Where robots choose for themselves, all of them or those that hear no coordinator: tells what this witness
     /// knows, and does what is due.
     pub(super) fn choose(&mut self, cx: &mut Context<'_>) {
-        self.see_mode(cx);
-        let strategy = self.regime.strategy;
+        if self.extensions.observer.is_some() {
+            return;
+        }
+        let strategy = self.strategy_in_use();
+        self.see_mode(strategy, cx);
         let chooses = match self.robot {
             Some(_) => self.ladder.mode() != Mode::Centralized,
             None => strategy.robots_choose(),

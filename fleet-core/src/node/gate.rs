@@ -88,6 +88,8 @@ pub(super) struct Gate {
     /// Whether a robot's next round goes also to the witnesses that have answered.
     pub(super) asks_all: bool,
     pub(super) register: Register,
+    /// Whether no earlier build is known to be in the fleet.
+    pub(super) are_all_current: bool,
     answers: SortedMap<NodeId, (Time, Admission)>,
     /// Why it stays outside, as it was last told.
     pub(super) told: Option<Outside>,
@@ -118,6 +120,7 @@ impl Gate {
             next_round: Time::ZERO,
             asks_all: false,
             register: Register::new(),
+            are_all_current: false,
             answers: SortedMap::new(),
             told: None,
         }
@@ -223,6 +226,7 @@ impl Gate {
         settings.extend_from_slice(self.agreed.settings());
         settings.extend(self.copied.then(agreement::copy_setting));
         settings.push(agreement::features_setting());
+        settings.extend(self.are_all_current.then(agreement::current_setting));
         Introduction {
             process: self.process,
             boot,

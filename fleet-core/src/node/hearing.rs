@@ -25,8 +25,18 @@ pub(super) struct Hearing {
 }
 
 impl Hearing {
+    pub(super) const fn leader(&self) -> Option<NodeId> {
+        self.leader
+    }
+
     pub(super) const fn has_majority(&self) -> bool {
         !self.lacks_majority
+    }
+
+    /// `node` has become a witness, and has its time to be heard.
+    pub(super) fn expect(&mut self, node: NodeId, now: Time) {
+        self.heard.insert(node, now);
+        self.links_down.remove(&node);
     }
 
     fn is_silent(&self, witness: NodeId, now: Time, config: &Config) -> bool {
@@ -35,7 +45,7 @@ impl Hearing {
     }
 
     /// Of the witnesses that said so and are still heard, the first in the settings.
-    fn leader(&self, now: Time, config: &Config) -> Option<NodeId> {
+    fn first_leader(&self, now: Time, config: &Config) -> Option<NodeId> {
         let leads = |witness: &NodeId| {
             let said = self.led.get(witness);
             !self.silent.contains(witness) && said.is_some_and(|at| *at + config.suspicion > now)
@@ -121,13 +131,15 @@ impl Parts<'_> {
         }
         // The set of witnesses may have changed.
         hearing.silent.retain(|node| config.is_witness(*node));
+        hearing.heard.retain(|node, _| config.is_witness(*node));
+        hearing.led.retain(|node, _| config.is_witness(*node));
         let leader = match self.coordinator {
             Some(coordinator) => {
                 let leader = coordinator.leader(now);
                 // One that was never heard may not have begun.
                 leader.filter(|node| *node == me || hearing.heard.contains_key(node))
             }
-            None => hearing.leader(now, config),
+            None => hearing.first_leader(now, config),
         };
         let lacks_majority = !hearing.silent.is_empty()
             && !config

@@ -12,7 +12,6 @@
 //! The other methods only return what the node knows.
 
 mod allocator;
-mod bandwidth;
 mod briefing;
 mod calendar;
 mod change;
@@ -21,6 +20,7 @@ mod clocks;
 mod commands;
 mod commitments;
 mod confirmation;
+mod cut_off;
 mod dispatch;
 mod documents;
 mod drops;
@@ -33,8 +33,11 @@ mod gate;
 pub(crate) mod halts;
 mod health;
 mod hearing;
+mod input;
+pub(crate) mod link;
 mod mode;
 mod movement;
+pub(crate) mod observer;
 mod orders;
 mod prices;
 mod readiness;
@@ -42,12 +45,16 @@ mod recording;
 mod regime;
 mod register;
 mod replay;
+pub(crate) mod requests;
 mod resources;
 mod results;
 mod robot;
 mod scheduler;
+mod seat;
 mod settings;
+pub(crate) mod short_introduction;
 mod store;
+pub(crate) mod succession;
 mod task_change;
 mod top_up;
 mod trial;
@@ -62,6 +69,7 @@ use core::time::Duration;
 
 pub use crate::orders::ChargeError;
 pub use confirmation::{ConfirmationId, Subject};
+pub use cut_off::CutOff;
 use drops::DropCounts;
 pub use drops::{DropCause, Drops};
 pub use estimates::{Estimate, EstimateError, EstimateId, EstimatedBid};
@@ -71,8 +79,10 @@ use mode::Ladder;
 pub use recording::{FrameCounts, Recording};
 use recording::{Input, Recorder};
 pub use replay::{Replay, ReplayError};
+pub use requests::{RobotStatus, TaskEnd};
 use robot::RobotRole;
 pub use robot::{Report, ReportError};
+pub use succession::Succession;
 pub use task_change::{ChangeError, ChangeId};
 
 use crate::allocate::custom::CustomAllocator;
@@ -85,8 +95,8 @@ use crate::ids::{NodeId, RobotId, TaskId};
 use crate::invalid::{Invalid, Problem};
 use crate::ledger::{Entry, EntryError, TaskRecord};
 use crate::membership::Member;
-use crate::message::{Drain, Message};
-use crate::output::{Event, Outbox, Output};
+use crate::message::Drain;
+use crate::output::{Event, Outbox};
 use crate::place::Pose;
 use crate::regime::Regime;
 use crate::robot::Robot;
@@ -95,7 +105,6 @@ use crate::strategy::{Coordinator, Distributed};
 use crate::time::Time;
 use crate::travel::Travel;
 use crate::urgency::PriorityScheme;
-use crate::wire;
 
 /// One member of the fleet: a robot, a coordinator, or both in one.
 ///
@@ -160,6 +169,7 @@ pub struct Node {
     hearing: Hearing,
     out: Outbox,
     limiter: Limiter,
+    link: link::Link,
     drops: DropCounts,
     /// Instead of the scheme in the settings.
     scheme: Option<Custom<dyn PriorityScheme + Send + Sync>>,
@@ -215,6 +225,33 @@ impl Node {
         Ok(node)
     }
 
+    /// Creates an observer: a node without a robot and without a vote, which may come and go.
+    ///
+    /// It follows the [records](Self::records), the [robots](Self::members) and the [halts](Self::halts) of a fleet, about a
+    /// heartbeat late, and sends the [orders](Self::give_order) that it is given to the witnesses. They must
+    /// [trust](crate::orders::Rights::trusting) it.
+    ///
+    /// # Errors
+    /// If the settings are not valid, or name `id` among the witnesses.
+    pub fn observer(config: Config, id: NodeId, boot: u32) -> Result<Self, Invalid> {
+        let mut node = Node::empty(config, id)?;
+        if node.config.is_witness(id) {
+            return Err(Invalid::new(
+                "witnesses",
+                Problem::Other("must not name an observer"),
+            ));
+        }
+        node.extensions.observer = Some(observer::Observer::default());
+        node.coordinator = Some(Coordinator::new(id, boot, &node.config));
+        node.take_part(boot);
+        Ok(node)
+    }
+
+    /// Returns whether this node is an [observer](Self::observer).
+    pub const fn is_observer(&self) -> bool {
+        self.extensions.observer.is_some()
+    }
+
     /// Creates a [`coordinator`](Self::coordinator) that records all its inputs. Fetch them regularly with
     /// [`take_recording`](Self::take_recording). [`Replay`] has an example.
     ///
@@ -254,7 +291,13 @@ impl Node {
         if let Some(last) = started.max().filter(|last| *last >= self.boot) {
             self.count_from(last.saturating_add(1));
         }
+        self.recover_seat(&mut entries);
         self.extensions.recover(&mut entries);
+        if self.coordinator.is_none() && self.extensions.rotation.edition.is_some() {
+            // The journal may still have the halts that it has kept as a witness.
+            let parts = &mut self.extensions;
+            parts.halts.retire(self.id.robot(), &parts.store);
+        }
         self.recover_settings();
         self.remembers = !entries.is_empty();
         if let Some(robot) = &mut self.robot
@@ -274,9 +317,11 @@ impl Node {
         let started = self.recounted.then_some(Entry::Started(self.boot));
         let of_witness = self.coordinator.iter().flat_map(Coordinator::memory);
         let of_robot = self.robot.iter().flat_map(RobotRole::memory);
-        let entries = started.into_iter().chain(of_witness).chain(of_robot);
+        let edition = self.extensions.rotation.edition.clone().map(Entry::Witnesses);
+        let rest = of_witness.chain(of_robot).chain(self.extensions.memory());
+        let entries = started.into_iter().chain(edition);
         entries
-            .chain(self.extensions.memory())
+            .chain(rest.filter(|_| !self.is_observer()))
             .map(|entry| entry.encode())
     }
 
@@ -302,6 +347,7 @@ impl Node {
             hearing: Hearing::default(),
             out: Outbox::new(id),
             limiter: Limiter::default(),
+            link: link::Link::default(),
             drops: DropCounts::default(),
             scheme: None,
             allocator: None,
@@ -320,8 +366,12 @@ impl Node {
     /// urgency of each task.
     #[must_use]
     pub fn with_scheme(mut self, scheme: Arc<dyn PriorityScheme + Send + Sync>) -> Self {
-        self.scheme = Some(Custom(scheme));
+        self.set_scheme(scheme);
         self
+    }
+
+    pub(crate) fn set_scheme(&mut self, scheme: Arc<dyn PriorityScheme + Send + Sync>) {
+        self.scheme = Some(Custom(scheme));
     }
 
     /// Returns the id of this node in the network.
@@ -332,99 +382,6 @@ impl Node {
     /// Returns the robot on this node, as the node knows it. `None` if the node has no robot.
     pub fn body(&self) -> Option<&Robot> {
         self.robot.as_ref().map(RobotRole::state)
-    }
-
-    /// Handles a frame from the node `from`. Take `from` from the transport, and never from the frame.
-    ///
-    /// [`drops`](Self::drops) counts the frames that the node cannot use.
-    pub fn handle_frame(&mut self, now: Time, from: NodeId, frame: &[u8], travel: &mut dyn Travel) {
-        self.note(|| Input::Frame(now, from, frame));
-        self.see_absence(now, true);
-        if wire::extension(frame).is_some() {
-            if self.is_admitted() {
-                self.with(now, travel, |parts, cx| parts.handle_extension(from, frame, cx));
-            }
-            return;
-        }
-        match wire::decode_with_results(frame, self.config.limits.frame) {
-            Ok(_) if wire::is_fallback(frame) => {}
-            Ok((Message::Introduction(other), _)) => self.introduced(now, from, &other, travel),
-            Ok((message, results)) if self.passes(now, from, &message, travel) => {
-                self.with(now, travel, |node, cx| {
-                    node.handle_with_results(from, message, &results, cx)
-                });
-                self.see_unreported(now);
-            }
-            Ok(_) => {}
-            Err(error) => self.drops.add_unreadable(error, frame, from),
-        }
-    }
-
-    /// Tells the node that the network has lost its link to `node`.
-    ///
-    /// A witness then takes `node` for lost at once, and not only after [`Config::suspicion`], until it hears `node`
-    /// again. So another witness leads sooner, and auctions do not wait for a lost robot. Leases do not change, so a
-    /// wrong, late or missing hint costs only time.
-    pub fn link_down(&mut self, now: Time, node: NodeId, travel: &mut dyn Travel) {
-        self.note(|| Input::LinkDown(now, node));
-        if !self.takes_part() {
-            return;
-        }
-        self.with(now, travel, |parts, cx| {
-            parts.witness_link_down(node, cx);
-            if let Some(coordinator) = &mut parts.coordinator {
-                coordinator.link_down(node, cx);
-            }
-        });
-    }
-
-    /// Tells the node that time has passed. Call this at the time that [`poll_timeout`](Self::poll_timeout) returns.
-    ///
-    /// An early call does nothing. A late call delays the work of the node, and also an [`Event::Stop`]. But
-    /// [`permit`](Self::permit) is always up to date.
-    pub fn handle_timeout(&mut self, now: Time, travel: &mut dyn Travel) {
-        self.note(|| Input::Timeout(now));
-        self.see_absence(now, false);
-        if self.gate.is_due(now) {
-            self.see_gate(now, travel);
-        }
-        if !self.takes_part() {
-            return;
-        }
-        let is_unsure = self.gate.is_unsure();
-        self.with(now, travel, |parts, cx| match is_unsure {
-            true => parts.expire(cx),
-            false => parts.handle_timeout(cx),
-        });
-    }
-
-    /// Returns when to call [`handle_timeout`](Self::handle_timeout) next. `None` if the node waits only for frames.
-    ///
-    /// Every call except [`poll_output`](Self::poll_output) may change this time.
-    pub fn poll_timeout(&self) -> Option<Time> {
-        let gate = self.gate.next_timeout();
-        if !self.takes_part() {
-            return gate;
-        }
-        let robot = self.robot.as_ref().map(|robot| robot.next_timeout(&self.config));
-        if self.gate.is_unsure() {
-            let leases = self.extensions.resources.next_of_requests();
-            return robot.into_iter().chain(gate).chain(leases).min();
-        }
-        let coordinator = self.coordinator.as_ref().and_then(Coordinator::next_timeout);
-        let distributed = self.distributed.as_ref().map(Distributed::next_timeout);
-        let regime = Some(self.next_regime).filter(|_| self.regime.number > 0);
-        [robot, coordinator, distributed, regime, gate]
-            .into_iter()
-            .flatten()
-            .chain(self.extensions.next_timeout())
-            .min()
-    }
-
-    /// Returns the next thing that the node wants done. After every other call, call this until it returns `None`.
-    pub fn poll_output(&mut self) -> Option<Output> {
-        self.next_within_budget()
-            .inspect(|output| self.note_output(output))
     }
 
     /// Returns whether this node leads: it is a witness, has its memory, and takes all witnesses before it for lost.

@@ -173,8 +173,7 @@ impl Parts<'_> {
     }
 
     /// Sees what the robot can go by.
-    pub(super) fn see_mode(&mut self, cx: &mut Context<'_>) {
-        let strategy = self.regime.strategy;
+    pub(super) fn see_mode(&mut self, strategy: Strategy, cx: &mut Context<'_>) {
         let Some(robot) = self.robot else { return };
         let before = self.ladder.mode();
         self.ladder.look(strategy, cx.now.time, cx.config);

@@ -61,6 +61,15 @@ pub(super) enum Input<'a> {
     Finish(Time, crate::orders::Order, Vec<u8>, Vec<super::Subject>),
     Marker(u64),
     Estimate(Time, Box<Task>),
+    Refusal(crate::transport::SendError),
+    Rights(crate::orders::Rights),
+    Succession(super::Succession),
+    HandOver,
+    CutOff(super::CutOff),
+    SendOrder(Time, crate::orders::Order),
+    AskEnd(Time, TaskId),
+    AskRobots(Time),
+    Message(Option<NodeId>, Vec<u8>),
 }
 
 /// The inputs of a coordinator between two calls of [`Node::take_recording`], with a checksum of its decisions.

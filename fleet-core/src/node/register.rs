@@ -11,9 +11,12 @@ use crate::membership::FIRST_ASK;
 use crate::message::{Admission, Between, Introduction, Message, Setting};
 use crate::sorted::SortedMap;
 use crate::time::Time;
+use crate::transport::Destination;
 
 /// Heartbeats of one process are numbered without such a gap.
 const GAP: u32 = 1 << 16;
+/// A node that runs is heard within this many heartbeats: a witness introduces itself three times in them.
+const LATELY: u32 = 30;
 
 /// What is known of another node.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -129,6 +132,35 @@ impl Register {
     pub(super) fn lacks_now(&self, node: NodeId, feature: Features) -> bool {
         self.get(node)
             .is_some_and(|known| self.lacks(node, known.boot, feature))
+    }
+
+    /// Whether a receiver of a frame to `destination` may have shown that it lacks `feature`.
+    pub(super) fn one_lacks(&self, destination: Destination, feature: Features) -> bool {
+        match destination {
+            Destination::Node(node) => self.lacks_now(node, feature),
+            _ => self.0.keys().any(|node| self.lacks_now(*node, feature)),
+        }
+    }
+
+    /// Whether `node` has asked to take part, and has stated that it reads all frames of this build.
+    pub(super) fn is_current(&self, node: NodeId) -> bool {
+        let known = self.get(node).filter(|known| known.process.is_some());
+        let features = known.and_then(|known| agreement::features_of(&known.settings));
+        features.is_some_and(|features| features.has(Features::PIECES))
+    }
+
+    /// Whether all nodes of the fleet that were heard lately are current. A robot has the word of the witnesses for that.
+    pub(super) fn are_all_current(&self, me: NodeId, now: Time, config: &Config) -> bool {
+        let is_witness = config.is_witness(me);
+        let is_heard = |(node, known): &(&NodeId, &NodeRecord)| {
+            (is_witness || config.is_witness(**node)) && now.since(known.heard) < config.heartbeat * LATELY
+        };
+        let mut heard = self.0.iter().filter(is_heard).peekable();
+        heard.peek().is_some()
+            && heard.all(|(node, known)| match is_witness {
+                true => self.is_current(*node),
+                false => agreement::tells_all_are_current(&known.settings),
+            })
     }
 
     /// Whether `message` is from the process that works under the sender's name.

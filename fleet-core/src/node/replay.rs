@@ -151,6 +151,15 @@ impl Replay {
                 _ = node.as_mut()?.finish_order(now, &order, answer, subjects, travel)
             }
             Input::Estimate(now, task) => _ = node.as_mut()?.begin_estimate(now, *task, travel),
+            Input::Refusal(error) => node.as_mut()?.handle_refusal(error),
+            Input::Rights(rights) => node.as_mut()?.set_rights(rights),
+            Input::Succession(rules) => node.as_mut()?.manage_witnesses(rules),
+            Input::HandOver => node.as_mut()?.hand_over(),
+            Input::CutOff(rules) => node.as_mut()?.set_cut_off(rules),
+            Input::SendOrder(now, order) => _ = node.as_mut()?.send_order(now, &order, travel),
+            Input::AskEnd(now, task) => _ = node.as_mut()?.ask_end(now, task, travel),
+            Input::AskRobots(now) => _ = node.as_mut()?.ask_for_robots(now, travel),
+            Input::Message(to, bytes) => _ = node.as_mut()?.send_message(to, bytes),
             Input::Marker(marker) => node.as_mut()?.handle_marker(marker),
             Input::Strategy(now, strategy) => node.as_mut()?.set_strategy(now, strategy, travel),
             Input::Witnesses(now, edition, old, new) => {

@@ -48,10 +48,12 @@ impl Node {
             &self.extensions.settings.parameters,
             self.fleet_settings().placed(),
         );
-        let live = (parameters.version() > 0 || placed.version > 0).then(|| {
+        let retry = self.link.congestion.retry(self.config.retry);
+        let live = (parameters.version() > 0 || placed.version > 0 || retry.is_some()).then(|| {
             let mut config = Box::new(self.config.clone());
             (parameters.iter()).for_each(|(name, value)| built_in::apply(&mut config, name, value));
             crate::resource::extend(&mut config.resources, &placed.resources);
+            config.retry = retry.unwrap_or(config.retry);
             config
         });
         let [before, after] = [&self.live_config, &live].map(|it| it.as_deref().unwrap_or(&self.config));

@@ -2,6 +2,7 @@
 //!
 //! Give an [`Order`] to a witness with [`Node::give_order`](crate::Node::give_order), and repeat that call until its
 //! [`Progress`] has the outcome. You may give it to all witnesses at once, and again after any failure.
+//! [`Node::send_order`](crate::Node::send_order) does that from any node, as far as its [`Rights`] go.
 //!
 //! 1. The leader stores a *receipt* with a majority, which gives the order its place among all others.
 //! 2. It carries the order out, and waits until a majority has the effect.
@@ -34,8 +35,10 @@ mod order;
 mod outcome;
 pub(crate) mod receipts;
 mod refusal;
+mod rights;
 
 pub(crate) use order::Mode;
 pub use order::{Command, Order, Unload};
 pub use outcome::{Outcome, Progress, Stage, TaskOutcome};
 pub use refusal::{ChargeError, Refusal};
+pub use rights::{Right, Rights};

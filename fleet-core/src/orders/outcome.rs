@@ -14,7 +14,7 @@ use crate::record::Phase;
 use crate::task::Task;
 
 /// How far an order has come at one witness.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Progress {
     /// What happens next.
@@ -28,7 +28,8 @@ pub struct Progress {
 }
 
 /// The stage of an order. Give the order again in each stage but [`Done`](Self::Done).
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+// Frames carry this enum, so new variants come last.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub enum Stage {
     /// The node is no witness, or does not know the fleet's tasks yet.

@@ -5,6 +5,7 @@ use alloc::vec::Vec;
 
 use serde::{Deserialize, Serialize};
 
+use super::rights::Right;
 use crate::halt::HaltId;
 use crate::ids::{NodeId, RobotId, TaskId};
 use crate::invalid::Invalid;
@@ -103,6 +104,18 @@ pub enum Refusal {
     /// The doubted pose of this robot is outside the map.
     #[error("the pose of robot {0} is outside the map: localise the robot, or bring it back")]
     OffMap(RobotId),
+    /// The sender lacks this [right](super::Rights). `None` stands for an order that no robot may give.
+    #[error("{}", not_allowed(*.0))]
+    NotAllowed(Option<Right>),
+}
+
+fn not_allowed(right: Option<Right>) -> String {
+    match right.map(Right::name) {
+        Some(name) => {
+            alloc::format!("robots may not {name} in this fleet: give them that right at the witnesses")
+        }
+        None => "only a node that the witnesses trust may do this".into(),
+    }
 }
 
 impl From<Invalid> for Refusal {

@@ -1,6 +1,7 @@
 //! Ready-made settings: which nodes of a fleet are witnesses, and the timings for its links.
 
 mod link;
+mod rate;
 
 use alloc::vec::Vec;
 use core::fmt;

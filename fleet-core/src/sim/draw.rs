@@ -27,8 +27,11 @@ use crate::time::{Time, UtcTime};
 const TEAMS: u64 = 0x7465_616d_7465_616d;
 /// Sets apart what names and actions are drawn from.
 const ACTIONS: u64 = 0x6163_7469_6f6e_7321;
+/// Sets apart what the limit of frames is drawn from.
+const FRAMES: u64 = 0x6672_616d_6573_2121;
 
 /// What is drawn from.
+#[derive(Debug)]
 pub(super) struct Random(Xoshiro256PlusPlus);
 
 impl Random {
@@ -122,7 +125,16 @@ impl Storm {
             storm.draw_teams();
         }
         storm.draw_actions();
+        storm.draw_frame_limit();
         storm
+    }
+
+    /// In one storm of five, frames are short; all else stays as it was drawn.
+    fn draw_frame_limit(&mut self) {
+        let mut random = Random::new(self.seed ^ FRAMES);
+        if random.below(5) == 0 {
+            self.config.limits.frame = random.corner(250.0, 1_500.0) as usize;
+        }
     }
 
     /// Some of the tasks become teams; all else stays as it was drawn. A team for which there are not enough robots left is

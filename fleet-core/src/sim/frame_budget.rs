@@ -1,14 +1,16 @@
-//! The promise L7: how many frames a fleet may send.
+//! The promises L7 and M2: how many frames a fleet may send, and how long ones.
 
 use super::happening::Happening;
 use super::mishap::Trouble;
 use crate::config::Config;
 use crate::ids::NodeId;
 use crate::ledger::Phase;
+use crate::node::link::pieces::{self, Piece};
 use crate::output::Event;
 use crate::regime::{Mode, Strategy};
 use crate::sorted::SortedSet;
 use crate::time::Time;
+use crate::wire;
 
 pub(super) struct FrameBudget {
     frames: u64,
@@ -22,6 +24,9 @@ pub(super) struct FrameBudget {
     /// The frames that the time until `looked` allows.
     allowed: f64,
     looked: Time,
+    longest: usize,
+    /// The length of a frame beyond that.
+    pub(super) too_long: Option<usize>,
 }
 
 impl FrameBudget {
@@ -47,12 +52,19 @@ impl FrameBudget {
             per_chooser,
             allowed: per_second,
             looked: Time::ZERO,
+            longest: config.limits.frame,
+            too_long: None,
         }
     }
 
     pub(super) fn observe(&mut self, happening: &Happening<'_>) {
         match happening {
-            Happening::Sent { .. } => self.frames += 1,
+            Happening::Sent { frame, .. } => {
+                self.frames += u64::from(!is_later_piece(frame));
+                self.too_long = self
+                    .too_long
+                    .or(Some(frame.len()).filter(|length| *length > self.longest));
+            }
             Happening::Trouble {
                 node,
                 what: Trouble::Crash { .. },
@@ -84,4 +96,10 @@ impl FrameBudget {
             false => Ok(()),
         }
     }
+}
+
+/// The pieces of a message count as one frame.
+fn is_later_piece(frame: &[u8]) -> bool {
+    wire::extension(frame) == Some(pieces::KIND)
+        && wire::decode_extension(frame, usize::MAX).is_ok_and(|piece: Piece| piece.number > 0)
 }

@@ -7,7 +7,8 @@ use serde::de::DeserializeOwned;
 use crate::ledger::change::{self, ChangeMessage};
 use crate::ledger::commitment::{self, CommitmentMessage};
 use crate::message::Message;
-use crate::node::{charge, halts};
+use crate::node::link::pieces;
+use crate::node::{charge, halts, observer, requests, succession};
 use crate::wire::{self, FrameError};
 use crate::{movement, resource, rollout, store};
 
@@ -23,6 +24,10 @@ pub fn describe_frame(frame: &[u8]) -> String {
         Some(change::KIND) => extension::<ChangeMessage>(frame),
         Some(charge::KIND) => extension::<charge::ChargeMessage>(frame),
         Some(halts::KIND) => extension::<halts::HaltMessage>(frame),
+        Some(succession::KIND) => extension::<succession::SuccessionMessage>(frame),
+        Some(requests::KIND) => extension::<requests::RequestMessage>(frame),
+        Some(observer::KIND) => extension::<observer::ObserverMessage>(frame),
+        Some(pieces::KIND) => Ok("a piece of a longer message".into()),
         Some(kind) => Ok(format!("a frame of kind {kind}")),
         None => wire::decode(frame, usize::MAX).map(message),
     };

@@ -8,6 +8,7 @@ use super::frame_budget::FrameBudget;
 use super::happening::{Doing, Happening, Observer};
 use super::mishap::{Trouble, Wish};
 use super::storm::Storm;
+use super::waits::{longest_gate, longest_wait};
 use super::world::Sim;
 use crate::ability;
 use crate::ability::{Abilities, Ability};
@@ -16,7 +17,6 @@ use crate::epoch::Epoch;
 use crate::ids::{NodeId, RobotId, TaskId};
 use crate::ledger::Phase;
 use crate::output::Event;
-use crate::regime::Strategy;
 use crate::robot::Robot;
 use crate::sorted::{SortedMap, SortedSet};
 use crate::task::{Assurance, Task};
@@ -119,29 +119,6 @@ struct TrackedTask {
     begun: bool,
 }
 
-/// The longest waits that can follow each other, by a slow clock: a leader is missed, its successor waits for the
-/// leases of those who are lost, and a few rounds of offering go wrong.
-fn longest_wait(config: &Config) -> Duration {
-    let leases = config.lease.length() + config.lease.guard();
-    let offers = config.reoffer + config.auction + config.gather + config.retry * 32;
-    // Where robots choose for themselves: one that is gone is missed, and a choice stands for a while before it is claimed.
-    let choices = match config.strategy {
-        Strategy::Centralized => Duration::ZERO,
-        Strategy::Distributed => config.absence + config.settle + config.commit * 4,
-        // And in cells: their leaders are missed, others are chosen, and what is nobody's is anybody's at last.
-        Strategy::Hybrid => config.absence * 2 + config.settle + config.commit * 6 + config.heartbeat * 8,
-    };
-    let waits = config.suspicion + leases + offers + choices;
-    waits.div_f64(1.0 - config.lease.drift())
-}
-
-/// The longest that a process has to wait that nothing speaks against: until a former one is thought to be gone, then
-/// whether it still answers, and then whether anybody objects.
-fn longest_gate(config: &Config) -> Duration {
-    let waits = config.suspicion * 3 + config.retry * 4 + config.heartbeat;
-    waits.div_f64(1.0 - config.lease.drift())
-}
-
 /// The first process of this name.
 fn first(robot: RobotId) -> Process {
     Process { robot, number: 0 }
@@ -239,6 +216,12 @@ impl Invariants {
         let now = sim.now();
         if let Err(what) = self.frame_budget.check(now, self.tasks.len()) {
             self.fail(now, "L7", what);
+        }
+        if let Some(length) = self.frame_budget.too_long {
+            self.fail(now, "M2", format!("a frame of {length} bytes"));
+        }
+        if let Some((promise, what)) = sim.succession.broken.clone() {
+            self.fail(now, promise, what);
         }
         if let Err(what) = self.loads.look(sim) {
             self.fail(now, "B1", what);
@@ -603,6 +586,8 @@ impl Invariants {
                     self.forget();
                 }
             }
+            // A witness that loses its seat forgets.
+            Event::Witnesses(edition) if !edition.names(node) => self.restarted(node, number),
             Event::Accepted(task) => {
                 if let Some(known) = self.tasks.get_mut(task) {
                     known.accepted = true;

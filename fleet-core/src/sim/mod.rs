@@ -16,10 +16,12 @@
 mod actions;
 mod agenda;
 mod allocator;
+mod alone;
 mod attach;
 mod body;
 mod body_view;
 mod case;
+mod channel;
 mod client;
 mod clock;
 mod cluster;
@@ -56,11 +58,13 @@ mod steering;
 mod step;
 mod storm;
 mod submissions;
+mod succession;
 mod time_split;
 pub mod trial;
 mod trouble;
 pub mod updates;
 mod urgency;
+mod waits;
 mod world;
 
 pub use body_view::BodyView;

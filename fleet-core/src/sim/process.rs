@@ -51,7 +51,8 @@ impl Sim {
     fn understands(&self, slot: usize, frame: &[u8]) -> bool {
         let is_new = |kind: usize| ["introduction", "recall"].contains(&KINDS[kind]);
         let knows_all = !self.human_errors.asks || self.slots[slot].program.asks;
-        knows_all || !wire::kind(frame).is_some_and(is_new)
+        let is_short = wire::extension(frame) == Some(crate::node::short_introduction::KIND);
+        knows_all || !(is_short || wire::kind(frame).is_some_and(is_new))
     }
 
     /// Keeps a frame for a process that stands still. Whether it does.
@@ -185,6 +186,7 @@ impl Sim {
             Event::Task { task, phase, .. } if phase.is_terminal() => self.ended(*task),
             Event::Accepted(task) => self.client.acknowledged(*task),
             Event::Recalled { .. } => self.submit_lost(slot),
+            Event::Witnesses(edition) => self.follow_edition(edition),
             _ => {}
         }
     }

@@ -1,5 +1,7 @@
 //! What nodes send, on its way.
 
+use std::time::Duration;
+
 use super::happening::{Happening, Observer};
 use super::slot::Slot;
 use super::world::{Sim, SimEvent};
@@ -11,6 +13,15 @@ impl Sim {
     pub(super) fn send(&mut self, slot: usize, outgoing: Outgoing, observer: &mut dyn Observer) {
         let Outgoing { to, frame, .. } = outgoing;
         let from = self.slots[slot].node.id();
+        let wait = match self
+            .channel
+            .as_mut()
+            .map(|it| it.take(slot, frame.len(), self.now))
+        {
+            Some(Err(error)) => return self.slots[slot].node.handle_refusal(error),
+            Some(Ok(wait)) => wait,
+            None => Duration::ZERO,
+        };
         if self.network.is_due(self.now) {
             let places = self.places_of_nodes();
             self.network.look(self.now, &places);
@@ -25,7 +36,7 @@ impl Sim {
             lost += u32::from(arrivals[0].is_none());
             for at in arrivals.into_iter().flatten() {
                 self.agenda.enter(
-                    at,
+                    at + wait,
                     SimEvent::Frame {
                         from,
                         to: receiver,

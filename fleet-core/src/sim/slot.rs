@@ -13,10 +13,12 @@ use crate::invalid::Invalid;
 use crate::journal::{Journal, MemoryStorage};
 use crate::ledger;
 use crate::movement::Rules;
-use crate::node::Node;
+use crate::node::{CutOff, Node, Succession};
+use crate::orders::Rights;
 use crate::pricing::Pricing;
 use crate::robot::Robot;
 use crate::time::Time;
+use crate::urgency::PriorityScheme;
 
 /// A journal longer than this may be worth writing anew.
 const LONG: u64 = 1 << 18;
@@ -31,15 +33,27 @@ pub(super) struct Program {
     /// Where the numbers of its processes come from.
     pub(super) numbers: u64,
     pub(super) allocator: Option<Arc<dyn CustomAllocator>>,
+    pub(super) scheme: Option<Arc<dyn PriorityScheme + Send + Sync>>,
     pub(super) pricing: Option<Arc<dyn Pricing>>,
     pub(super) rules: Option<Rules>,
+    pub(super) succession: Option<Succession>,
+    pub(super) cut_off: CutOff,
+    pub(super) rights: Rights,
 }
 
 impl Program {
-    /// Tells a node of traffic control, if the fleet has it.
-    pub(super) fn control_movement(&self, node: &mut Node) -> Result<(), Invalid> {
+    /// Tells a node how its fleet works: who may order, whether it replaces witnesses, and whether it has traffic control.
+    pub(super) fn set_up(&self, node: &mut Node) -> Result<(), Invalid> {
+        node.set_rights(self.rights.clone());
+        if self.cut_off != CutOff::default() {
+            node.set_cut_off(self.cut_off);
+        }
+        if let Some(rules) = &self.succession {
+            node.manage_witnesses(rules.clone());
+        }
+        let may_control = self.succession.is_some() || node.config().is_witness(node.id());
         match &self.rules {
-            Some(rules) if node.config().is_witness(node.id()) => node.control_movement(rules.clone())?,
+            Some(rules) if may_control => node.control_movement(rules.clone())?,
             Some(_) => node.expect_movement_control(),
             None => {}
         }
@@ -182,6 +196,9 @@ impl Slot {
         if let Some(allocator) = &self.program.allocator {
             node.set_allocator(Arc::clone(allocator))?;
         }
+        if let Some(scheme) = &self.program.scheme {
+            node.set_scheme(Arc::clone(scheme));
+        }
         node.set_pricing(self.program.pricing.clone());
         self.starts += 1;
         // A process that ended before the others had answered leaves that to the next one.
@@ -190,7 +207,7 @@ impl Slot {
             node = node.joining(scramble(self.program.numbers ^ self.starts));
             node = if copied { node.copied() } else { node };
         }
-        self.program.control_movement(&mut node)?;
+        self.program.set_up(&mut node)?;
         Ok(node)
     }
 

@@ -46,6 +46,7 @@ impl Sim {
                 observer.observe(self.now, &Happening::Partition { number, begins });
             }
             SimEvent::Incident(number) => self.incident(number, observer),
+            SimEvent::Succession => self.stir_succession(observer),
             SimEvent::TrustCopies => self.trust_copies(observer),
             SimEvent::EndTwin(number) => self.end_twin(number, observer),
         }

@@ -22,6 +22,7 @@ pub use super::case::{Case, Parts, shrink_parts};
 pub use super::energy::COVERED_ENERGY;
 pub use super::parts::{parts, shrink, shrink_where, without};
 pub use super::resources::COVERED_RESOURCES;
+pub use super::succession::COVERED_SUCCESSION;
 
 /// Counts how often each fault and event happened, in one or many runs. So you can see which faults never occurred.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -292,6 +293,7 @@ impl Watch<'_> {
             .for_each(|(name, count)| self.coverage.count(name, count));
         self.energy
             .coverage(sim)
+            .chain(sim.succession.covered.iter().copied())
             .for_each(|name| self.coverage.count(name, 1));
     }
 

@@ -76,6 +76,8 @@ pub(super) enum SimEvent {
     EndTwin(usize),
     /// A person trusts the copies from which all witnesses have started.
     TrustCopies,
+    /// In a storm: people write a document, and perhaps something befalls a witness.
+    Succession,
 }
 
 /// What a robot has done since the start, and its state now.
@@ -136,6 +138,8 @@ pub struct Sim {
     pub(super) live: SortedSet<TaskId>,
     pub(super) human_errors: HumanErrors,
     pub(super) floor: super::movement::Bodies,
+    pub(super) succession: super::succession::State,
+    pub(super) channel: Option<super::channel::Channel>,
 }
 
 impl Sim {
@@ -186,6 +190,8 @@ impl Sim {
             live: SortedSet::new(),
             human_errors: HumanErrors::default(),
             floor: super::movement::Bodies::new(seed),
+            succession: super::succession::State::default(),
+            channel: None,
         };
         let bodies: SortedSet<NodeId> = robots.iter().map(|robot| robot.id().node()).collect();
         for witness in sim.config.witnesses.clone() {

@@ -29,6 +29,7 @@ use register::{Marks, Register};
 
 pub use crate::document_limits::{MAX_DOCUMENTS, MAX_NAME, MAX_VALUE, WriteError};
 pub use crate::ledger::Document;
+pub(crate) use sync::Summary;
 pub(crate) use write::room;
 pub use write::{Outcome, WriteId};
 
@@ -50,10 +51,12 @@ pub(crate) const FLOOR: [&str; 8] = [
 pub(crate) const HALTS: &str = "fleet-core/halts";
 /// The document with the receipts of [orders](crate::orders).
 pub(crate) const RECEIPTS: &str = "fleet-core/receipts";
+/// The document with the set of witnesses, if the fleet [replaces](crate::Succession) them.
+pub(crate) const WITNESSES: &str = "fleet-core/witnesses";
 /// The kind of the store's frames.
 pub(crate) const KIND: u8 = 65;
 /// The node's own documents change often, so no event tells of them. They do not count towards [`MAX_DOCUMENTS`].
-const OWN: [&[&str]; 2] = [&FLOOR, &[HALTS, RECEIPTS]];
+const OWN: [&[&str]; 2] = [&FLOOR, &[HALTS, RECEIPTS, WITNESSES]];
 /// Several witnesses can each create a last document at the same time, so a node has room for more than the limit.
 const ROOM: usize = 2 * MAX_DOCUMENTS;
 
@@ -111,6 +114,11 @@ pub(crate) struct Host {
     pub(crate) votes: bool,
 }
 
+/// Whether a robot that is no witness keeps this document too.
+pub(crate) fn is_kept_by_robots(name: &str) -> bool {
+    name == HALTS || name.starts_with(SHARED)
+}
+
 /// A node's part of the store.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(crate) struct Store {
@@ -143,6 +151,12 @@ impl Store {
                 change,
             })
         })
+    }
+
+    /// The node is no witness any more. Its writes end by their deadlines.
+    pub(crate) fn retire(&mut self) {
+        self.registers.retain(|name, _| is_kept_by_robots(name));
+        self.peers = sync::Peers::default();
     }
 
     pub(crate) fn next_timeout(&self) -> Option<Time> {

@@ -13,7 +13,7 @@ use crate::ids::NodeId;
 use crate::planted::{self, Bug};
 use crate::sorted::SortedMap;
 
-type Summary = SortedMap<String, Marks>;
+pub(crate) type Summary = SortedMap<String, Marks>;
 
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Peers {
@@ -38,7 +38,7 @@ fn covers(has: &Summary, needs: &Summary) -> bool {
 }
 
 impl Store {
-    fn summary(&self) -> Summary {
+    pub(crate) fn summary(&self) -> Summary {
         self.registers
             .iter()
             .map(|(name, register)| (name.clone(), register.marks()))
@@ -67,12 +67,17 @@ impl Store {
 
     pub(super) fn on_summary(&mut self, from: NodeId, boot: u32, marks: Summary, cx: &mut Context<'_>) {
         self.next_beat.get_or_insert(cx.now.time);
+        self.send_beyond(from, &marks, cx);
+        self.peers.summaries.insert(from, (boot, marks));
+    }
+
+    /// Sends what a node with these `marks` lacks.
+    pub(crate) fn send_beyond(&self, to: NodeId, marks: &Summary, cx: &mut Context<'_>) {
         for (name, register) in &self.registers {
             for change in register.beyond(marks.get(name).copied().unwrap_or_default()) {
-                send_copy(from, name, change, cx);
+                send_copy(to, name, change, cx);
             }
         }
-        self.peers.summaries.insert(from, (boot, marks));
     }
 
     /// Whether `witness` has said that it has stored the same version of a document as this one.

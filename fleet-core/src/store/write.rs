@@ -20,6 +20,8 @@ use crate::time::{Time, pause};
 const OUTCOMES: usize = 256;
 /// Bytes of a frame that are not the value, at most.
 const OVERHEAD: usize = 512;
+/// The fleet needs documents of this length, for halts and receipts. With short frames they travel in pieces.
+const LEAST_ROOM: usize = 2_048;
 
 /// Names a write at the node that makes it, until that node restarts.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
@@ -129,7 +131,7 @@ impl Write {
 
 /// The longest value that a node with these settings writes.
 pub(crate) fn room(config: &Config) -> usize {
-    MAX_VALUE.min(config.limits.frame.saturating_sub(OVERHEAD))
+    MAX_VALUE.min(config.limits.frame.saturating_sub(OVERHEAD).max(LEAST_ROOM))
 }
 
 impl Store {

@@ -2,6 +2,7 @@
 
 mod memory;
 
+use alloc::boxed::Box;
 use alloc::sync::Arc;
 
 use serde::{Deserialize, Serialize};
@@ -61,6 +62,9 @@ pub struct Incoming {
 /// A transport may lose, repeat, delay and reorder frames. It must not invent or alter them, nor name a wrong sender.
 /// Neither call blocks. A node sends nothing to itself.
 ///
+/// Nodes do not forward frames for [`Destination::Node`] and [`Destination::Robots`]. If the receiver is several hops
+/// away, the transport must route them there.
+///
 /// For [`Destination::Near`], a transport promises only that a frame does not return to its sender. The network decides
 /// which nodes are in direct reach, and this changes without notice. One receiver can lose a frame that others get. A
 /// link can work in one direction only.
@@ -81,8 +85,8 @@ pub trait Transport {
     /// Takes a frame for sending.
     ///
     /// # Errors
-    /// If the transport will certainly not send the frame. You need not tell the node, which repeats important
-    /// messages.
+    /// If the transport will certainly not send the frame. The node repeats important messages, and
+    /// [adapts](crate::Node::handle_refusal) to a link that is full or has short frames.
     fn send(&mut self, outgoing: Outgoing) -> Result<(), SendError>;
 
     /// Returns the next frame that has arrived, or `None` if there is none.
@@ -98,8 +102,29 @@ pub trait Transport {
     }
 }
 
+// One for all boxes would clash with those that programs have written for their own types.
+macro_rules! boxed {
+    ($($inner:ty),*) => {$(
+        impl Transport for Box<$inner> {
+            fn send(&mut self, outgoing: Outgoing) -> Result<(), SendError> {
+                (**self).send(outgoing)
+            }
+
+            fn recv(&mut self) -> Option<Incoming> {
+                (**self).recv()
+            }
+
+            fn claim(&mut self, is_robot: bool) -> bool {
+                (**self).claim(is_robot)
+            }
+        }
+    )*};
+}
+
+boxed!(dyn Transport + '_, dyn Transport + Send + '_);
+
 /// The reason why a transport did not take a frame.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 #[non_exhaustive]
 pub enum SendError {
     /// The queue of this traffic class is full.

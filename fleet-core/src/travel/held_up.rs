@@ -46,7 +46,7 @@ impl<'a, T: Travel + ?Sized> HeldUp<'a, T> {
     }
 
     /// Sets the holdups that something was `measured` with to those of now. Returns whether they were others.
-    pub(crate) fn update(&self, measured: &mut Option<Arc<Holdups>>) -> bool {
+    pub(crate) fn copy_holdups_into(&self, measured: &mut Option<Arc<Holdups>>) -> bool {
         let has_changed = *measured != self.holdups;
         if has_changed {
             measured.clone_from(&self.holdups);

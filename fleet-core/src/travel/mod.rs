@@ -15,6 +15,7 @@ mod pairs;
 mod road;
 mod road_travel;
 
+use alloc::boxed::Box;
 use alloc::vec::Vec;
 
 pub use cache::{CacheStats, DEFAULT_CACHE_BYTES, FieldCache};
@@ -65,6 +66,39 @@ pub trait Travel {
     /// nothing.
     fn prepare(&mut self, _place: Place) {}
 }
+
+// One for all boxes would clash with those that programs have written for their own types.
+macro_rules! boxed {
+    ($($inner:ty),*) => {$(
+        impl Travel for Box<$inner> {
+            fn distance(&mut self, from: Place, to: Place) -> Option<f64> {
+                (**self).distance(from, to)
+            }
+
+            fn check(&self, place: Place) -> Result<(), PlaceError> {
+                (**self).check(place)
+            }
+
+            fn path(&mut self, from: Place, to: Place) -> Option<Vec<Point>> {
+                (**self).path(from, to)
+            }
+
+            fn path_facing(&mut self, from: Place, heading: f64, to: Place) -> Option<Vec<Point>> {
+                (**self).path_facing(from, heading, to)
+            }
+
+            fn paths(&mut self, from: Place, to: Place) -> Option<Vec<Vec<Point>>> {
+                (**self).paths(from, to)
+            }
+
+            fn prepare(&mut self, place: Place) {
+                (**self).prepare(place);
+            }
+        }
+    )*};
+}
+
+boxed!(dyn Travel + '_, dyn Travel + Send + '_);
 
 /// The length of a way, if there is one. Whatever else a [`Travel`] answers (NaN, a negative length) is no way.
 #[inline]

@@ -249,21 +249,17 @@ impl Leader {
         cx: &mut Context<'_>,
     ) {
         let (state, rules, now) = (&mut self.state, &self.rules, cx.now.time);
-        let Some(me) = me else {
-            if state.term.is_some() {
-                *state = State::default();
-                self.surveyor.forget_waits();
-                self.dispatcher.clear();
-            }
+        if me.is_none() && state.term.is_none() {
             return;
-        };
-        if !state
-            .term
-            .as_mut()
-            .is_some_and(|term| term.follow(store, &state.robots, rules, cx))
-        {
+        }
+        let term = state.term.as_mut().filter(|_| me.is_some());
+        if !term.is_some_and(|term| term.follow(store, &state.robots, rules, cx)) {
             self.surveyor.forget_waits();
             self.dispatcher.clear();
+            let Some(me) = me else {
+                *state = State::default();
+                return;
+            };
             state.term = Some(Term::begin(me, store, &mut state.robots, rules, cx));
             // The robots' reports must come first, or the planner takes all of them for obstacles.
             (state.next_plan, state.last_plan) = (now + cx.config.retry, now + cx.config.retry);

@@ -43,6 +43,7 @@ impl Node {
     ) -> Result<(), SubmitError> {
         self.note(|| Input::Halt(now, robot, halt));
         self.with(now, travel, |parts, cx| match &mut parts.coordinator {
+            Some(_) if parts.extensions.observer.is_some() => Err(SubmitError::NotCoordinator),
             Some(coordinator) => {
                 let (table, resume) = (&mut parts.extensions.halts.table, Resume::robots([robot]));
                 let covering = table.covering(robot).filter(|_| !halt).map(Halt::id);

@@ -18,9 +18,9 @@ pub(crate) use self::message::{HaltMessage, KIND};
 use super::Parts;
 use crate::context::Context;
 use crate::halt::Table;
-use crate::ids::NodeId;
+use crate::ids::{NodeId, RobotId};
 use crate::ledger::{DocumentChange, Entry, Stamp};
-use crate::store::{self, HALTS};
+use crate::store::{self, HALTS, Store};
 use crate::time::Time;
 
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
@@ -45,6 +45,16 @@ impl Halts {
         versions
             .take(2)
             .for_each(|document| self.table.join(document.value()));
+    }
+
+    /// The node of `robot` is no witness any more.
+    pub(super) fn retire(&mut self, robot: RobotId, store: &Store) {
+        self.table.keep_only(robot);
+        self.robots = witness::Robots::default();
+        self.stamp = store
+            .get(HALTS)
+            .map(|document| document.stamp)
+            .unwrap_or_default();
     }
 
     pub(super) fn next_timeout(&self) -> Option<Time> {
@@ -83,8 +93,9 @@ impl Parts<'_> {
     fn store_halts(&mut self, cx: &mut Context<'_>) {
         let (halts, store) = (&mut self.extensions.halts, &mut self.extensions.store);
         let is_stored = |value: &Vec<u8>| store.get(HALTS).is_some_and(|document| document.value() == value);
-        // Only a node with news trims. Witnesses with different limits would otherwise undo each other for ever.
-        if !is_stored(&halts.table.encode()) {
+        // Only a node with news trims. Witnesses with different limits would otherwise undo each other for ever. An observer's
+        // own version would hide those of the witnesses from it.
+        if !is_stored(&halts.table.encode()) && self.extensions.observer.is_none() {
             halts.table.trim(store::room(cx.config));
             let value = halts.table.encode();
             if !is_stored(&value) {

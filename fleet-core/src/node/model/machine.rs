@@ -7,9 +7,10 @@ use std::time::Duration;
 use super::world::{DOCUMENT, Index, Input, RESOURCE, World, id};
 use crate::bandwidth::Limiter;
 use crate::ids::TaskId;
-use crate::node::Node;
+use crate::node::{Node, Succession};
 use crate::output::Output;
 use crate::place::Place;
+use crate::quorum::Quorum;
 use crate::resource::Purpose;
 use crate::robot::{Robot, RobotSpec};
 use crate::store::{Outcome, WriteId};
@@ -41,6 +42,8 @@ pub(super) struct View {
     pub(super) permit: Option<(u32, u64)>,
     /// The hash of the task that the witness has, and whether it is accepted.
     pub(super) task: Option<(u64, bool)>,
+    /// The node's witnesses, and whether it is one that has its memory. Only in a world with a succession.
+    pub(super) witnesses: Option<(Quorum, bool)>,
 }
 
 #[derive(Clone)]
@@ -106,6 +109,7 @@ impl Machine {
                 let span = Duration::from_secs(self.view.asked.map_or(0, |_| 3_600));
                 self.node.hold_for(now, WATCHED, RESOURCE, span, travel).unwrap();
             }
+            Input::HandOver => self.node.hand_over(),
             Input::Restart | Input::LoseDisk => {
                 if input == Input::LoseDisk {
                     (self.journal, self.memory) = (Vec::new(), 0);
@@ -160,6 +164,9 @@ impl Machine {
         view.task = node
             .record(TASK)
             .map(|record| (hash(&record.task), record.state.is_accepted()));
+        view.witnesses = world
+            .has_succession()
+            .then(|| (node.config().quorum(), node.is_ready()));
         let purpose = Purpose::Watched {
             robot: WATCHED.into(),
             resource: RESOURCE.into(),
@@ -176,7 +183,11 @@ fn start(index: Index, boot: u32, journal: &[Vec<u8>], world: &World) -> Node {
         let robot = Robot::new(RobotSpec::new(id(index).robot(), Place::at(0.0, 0.0)));
         Node::robot(world.config(), robot.unwrap(), boot)
     };
-    node.unwrap().with_memory(journal).unwrap()
+    let mut node = node.unwrap().with_memory(journal).unwrap();
+    if world.has_succession() {
+        node.manage_witnesses(Succession::default());
+    }
+    node
 }
 
 pub(super) fn hash(value: &impl Hash) -> u64 {

@@ -1,4 +1,5 @@
-//! Model checks of the store, of the leases of resources, and of tasks with one id: whole nodes, in every
+//! Model checks of the store, of the leases of resources, of tasks with one id, and of the succession of witnesses:
+//! whole nodes, in every
 //! order of events in small worlds.
 //!
 //! A frame that a world carries may arrive at any later moment, any number of times, or never. Between any two frames,
@@ -11,5 +12,6 @@ mod leases;
 mod machine;
 mod search;
 mod sets;
+mod succession;
 mod transitions;
 mod world;

@@ -6,6 +6,7 @@ use crate::config::Config;
 use crate::ids::NodeId;
 use crate::ledger::LeaseTerms;
 use crate::message::{Between, Message};
+use crate::node::succession::{self, SuccessionMessage};
 use crate::place::Place;
 use crate::resource::{self, Kind, Resource};
 use crate::store::{self, StoreMessage};
@@ -29,6 +30,8 @@ pub(super) enum Input {
     Release,
     /// A witness takes the task, with its stop this many metres away.
     Submit(u8),
+    /// A witness is about to leave.
+    HandOver,
     Restart,
     LoseDisk,
     /// This many seconds of real time pass, and the node does what is due.
@@ -57,6 +60,9 @@ pub(super) enum Content {
     Recovery(#[expect(dead_code, reason = "a counterexample prints it")] Box<Between>),
     /// Any other message between witnesses. Only worlds with a task carry it.
     Ledger(Box<Between>),
+    /// The two kinds that only worlds with a succession carry. A leader chooses among the robots that it hears.
+    Succession(#[expect(dead_code, reason = "a counterexample prints it")] SuccessionMessage),
+    Robot(#[expect(dead_code, reason = "a counterexample prints it")] Box<Message>),
 }
 
 impl Content {
@@ -67,6 +73,8 @@ impl Content {
             Some(resource::PRESENCE_KIND) => {
                 Content::Presence(wire::decode_extension(frame, usize::MAX).unwrap())
             }
+            Some(succession::KIND) => Content::Succession(wire::decode_extension(frame, usize::MAX).unwrap()),
+            Some(kind) if kind != resource::KIND => return None,
             Some(_) => {
                 let (_, message): (u32, _) = wire::decode_extension(frame, usize::MAX).unwrap();
                 Content::Resource(message)
@@ -76,6 +84,7 @@ impl Content {
                     Content::Recovery(between.into())
                 }
                 Message::Witness(_, between) => Content::Ledger(between.into()),
+                message @ (Message::Hello { .. } | Message::Heartbeat(_)) => Content::Robot(message.into()),
                 _ => return None,
             },
         })
@@ -107,7 +116,19 @@ impl World {
     pub(super) fn can_arrive(&self, from: Index, to: Index, content: &Content) -> bool {
         let mut steps = self.prelude.iter().chain(self.scripts.iter().flatten());
         let has_task = steps.any(|step| matches!(step, Step::At(_, Input::Submit(_))));
-        (has_task || !matches!(content, Content::Ledger(_))) && (self.carries)(from, to, content)
+        let is_needed = match content {
+            Content::Ledger(_) => has_task || self.has_succession(),
+            Content::Robot(_) => self.has_succession(),
+            _ => true,
+        };
+        is_needed && (self.carries)(from, to, content)
+    }
+
+    /// Whether the fleet replaces its witnesses: it does if one of them leaves.
+    pub(super) fn has_succession(&self) -> bool {
+        self.prelude
+            .iter()
+            .any(|step| matches!(step, Step::At(_, Input::HandOver)))
     }
 
     pub(super) fn config(&self) -> Config {

@@ -21,6 +21,7 @@ use crate::travel::{self, Travel};
 impl Node {
     /// Makes this witness control the [traffic](crate::movement) of its fleet. Call this on each witness, after
     /// [`joining`](Self::joining) and before its first step. It takes as long as up to 1,000 searches of the roadmap.
+    /// After [`manage_witnesses`](Self::manage_witnesses), call it on each robot that may become a witness too.
     ///
     /// Robots learn of traffic control from the witnesses. A witness whose roadmap or tolerance differs from most others, or
     /// that has none, is [kept out](Self::kept_out). After a change of those, robots keep what they were granted.
@@ -28,13 +29,15 @@ impl Node {
     /// # Errors
     /// If this node is no witness, or the [resources](crate::resource) cover too many lanes.
     pub fn control_movement(&mut self, rules: Rules) -> Result<(), Invalid> {
-        if self.coordinator.is_none() {
+        let may_change = self.extensions.rotation.rules.is_some();
+        if self.coordinator.is_none() && !may_change {
             return Err(Invalid::new("witnesses", Problem::Other("must name this node")));
         }
-        let leader = Leader::new(rules.clone(), &self.config().resources)?;
+        let leader = Box::new(Leader::new(rules.clone(), &self.config().resources)?);
         self.gate.agreed.set_traffic(&rules.summary());
         self.note(|| Input::Movement);
-        self.extensions.movement.leader = Some(Box::new(leader));
+        self.extensions.movement.spare = may_change.then(|| leader.clone());
+        self.extensions.movement.leader = Some(leader).filter(|_| self.coordinator.is_some());
         self.extensions.movement.resource_changes = self.resource_changes();
         self.expect_movement_control();
         Ok(())
@@ -47,9 +50,10 @@ impl Node {
         if self.extensions.movement.leader.is_some() {
             self.note(|| Input::Places(places.clone()));
         }
-        if let Some(leader) = &mut self.extensions.movement.leader {
+        let movement = &mut self.extensions.movement;
+        for leader in movement.leader.iter_mut().chain(&mut movement.spare) {
             // Only resources can be refused, and the leader then goes on as it does without them.
-            let _ = leader.set_places(places, &self.config.resources);
+            let _ = leader.set_places(places.clone(), &self.config.resources);
         }
     }
 

@@ -31,6 +31,8 @@ pub(super) struct Movement {
     pub(super) follower: Follower,
     /// `None` at a robot, and in a fleet without traffic control.
     leader: Option<Box<Leader>>,
+    /// At a robot that may become a witness: the leader that it would begin with. To build one takes too long then.
+    spare: Option<Box<Leader>>,
     /// How often the resources had changed when the leader last got them.
     resource_changes: u64,
     /// At a robot: whether its application expects traffic control, and the witnesses that have said that there is none.
@@ -53,6 +55,14 @@ enum Compliance {
 }
 
 impl Movement {
+    /// The node has become a witness, or is none any more.
+    pub(super) fn begin_anew(&mut self, is_witness: bool) {
+        self.leader = self.spare.clone().filter(|_| is_witness);
+        // The next step gives the leader the present resources.
+        self.resource_changes = u64::MAX;
+        (self.robots, self.bodies) = Default::default();
+    }
+
     /// Checks that traffic control, if this witness has it, can work with these `resources`.
     pub(super) fn check_resources(&self, resources: &[Resource]) -> Result<(), Invalid> {
         self.leader

@@ -22,8 +22,11 @@ impl Node {
     /// stage is [`Stage::Done`]. [`orders`](crate::orders) has an example.
     ///
     /// The witness is itself a part of the majority. So before you pass an outcome on, make durable what
-    /// [`poll_output`](Self::poll_output) has returned.
+    /// [`poll_output`](Self::poll_output) has returned. An [observer](Self::observer) sends the order on to the witnesses.
     pub fn give_order(&mut self, now: Time, order: &Order, travel: &mut dyn Travel) -> Progress {
+        if self.extensions.observer.is_some() {
+            return self.ask_for_order(now, order);
+        }
         if order.mode() == Mode::Idempotent {
             return give_idempotent(order, &mut self.turn(now, travel));
         }
@@ -66,10 +69,10 @@ impl Node {
     /// Tells the node that all orders have arrived that the halt with this [`marker`](Order::marker) may have overtaken.
     pub fn handle_marker(&mut self, marker: u64) {
         self.note(|| Input::Marker(marker));
-        self.extensions
-            .orders
-            .markers
-            .retain(|(_, token, _)| *token != marker);
+        match self.is_observer() {
+            true => self.pass_on_marker(marker),
+            false => self.extensions.orders.forget_marker(marker),
+        }
     }
 
     fn advance(

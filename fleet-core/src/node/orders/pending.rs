@@ -72,6 +72,10 @@ pub(super) enum Stored {
 }
 
 impl Orders {
+    pub(in crate::node) fn forget_marker(&mut self, marker: u64) {
+        self.markers.retain(|(_, token, _)| *token != marker);
+    }
+
     pub(in crate::node) const fn next_timeout(&self) -> Option<Time> {
         self.next
     }

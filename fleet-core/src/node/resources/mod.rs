@@ -122,6 +122,11 @@ impl Resources {
         self.witness.next = None;
     }
 
+    /// The node has become a witness, or is none any more.
+    pub(super) fn forget_as_witness(&mut self) {
+        (self.witness, self.versions) = Default::default();
+    }
+
     pub(super) fn can_complete_change(&self, config: &crate::config::Config) -> bool {
         config.resources.is_empty() || self.witness.knows_epoch_bound(config)
     }

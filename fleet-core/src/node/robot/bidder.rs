@@ -280,7 +280,7 @@ impl Offered {
     /// What the lot costs beside the tasks that the robot has, with its ways and its own price as of now.
     fn quote(&mut self, work: &Work, service: &Service, cx: &mut Context<'_>) -> Result<Quote, Decline> {
         if let Some(job) = &mut self.job {
-            if cx.travel.update(&mut self.holdups) {
+            if cx.travel.copy_holdups_into(&mut self.holdups) {
                 job.remeasure(&mut cx.travel);
             }
             price::add_own(job, &self.task, work, cx);

@@ -114,7 +114,7 @@ impl Heartbeats {
             drain: service.drain().into(),
             adrift: self.leader == Leader::Lost,
         });
-        let (results, limit) = (work.news().pending_results(), cx.config.limits.frame);
+        let (results, limit) = (work.news().pending_results(), cx.config.limits.message());
         cx.out
             .send_with_results(tasks.quorum().all(), Class::State, heartbeat, results, limit);
         self.next = cx.now.time + self.pace(work, cx.config);

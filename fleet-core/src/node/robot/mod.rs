@@ -16,6 +16,7 @@
 //! | `plan`, `charging`, `service` | the schedule; the battery; whether the robot may work |
 //! | `own_price` | what the application adds to bids |
 //! | `briefed` | what the leader last said of the floor and of inherited urgency |
+//! | `trail` | where the robot had a link, and its way back |
 //! | `team`, `fences`, `report` | waiting for a team; epochs that are over; the reports of the robot's program |
 
 mod bidder;
@@ -37,6 +38,7 @@ mod role;
 mod service;
 mod tasks;
 mod team;
+mod trail;
 mod work;
 
 pub(super) use charging::is_worthwhile;

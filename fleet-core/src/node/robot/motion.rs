@@ -7,6 +7,7 @@ use ordered_float::OrderedFloat;
 
 use super::report::ReportError;
 use super::tasks::Held;
+use crate::config::Config;
 use crate::context::{Context, Moment};
 use crate::ids::TaskId;
 use crate::output::{Event, StopReason};
@@ -134,6 +135,16 @@ impl Motion {
         let nearest = cx.config.refuges.iter().filter_map(way).min().map(|(_, at)| at);
         self.refuge = nearest.or(self.refuge);
         nearest.is_some()
+    }
+
+    /// Makes `goal` the refuge, unless the robot is bound for one of the fleet's. Returns whether that is new.
+    pub(super) fn set_way_back(&mut self, goal: Place, config: &Config) -> bool {
+        let stays = |refuge: Place| refuge == goal || config.refuges.contains(&refuge);
+        let is_new = !self.refuge.is_some_and(stays);
+        if is_new {
+            self.refuge = Some(goal);
+        }
+        is_new
     }
 
     /// Sends the body to its refuge, if it has one.

@@ -159,7 +159,7 @@ impl Plan {
 
     /// Measures the ways anew if the floor holds robots up otherwise than before.
     pub(super) fn follow_holdups(&mut self, cx: &mut Context<'_>) {
-        if cx.travel.update(&mut self.holdups) {
+        if cx.travel.copy_holdups_into(&mut self.holdups) {
             self.schedule.remeasure(&mut cx.travel);
         }
     }

@@ -117,9 +117,11 @@ pub(super) fn may_break_off_for(task: &Task, work: &Work) -> bool {
     work.charging().takes(work.robot()) != Takes::Critical || work.priority_of(task) == Priority::Critical
 }
 
-/// Whether the ways of `task` lead through a resource that the robot may not use, or over floor that it will not get.
+/// Whether the ways of `task` lead through a resource that the robot may not use, over floor that it will not get, or out of
+/// the reach of its radio.
 pub(super) fn is_barred(task: &Task, work: &Work, cx: &mut Context<'_>) -> bool {
     let stops = task.stops().iter().map(|stop| stop.place);
     work.briefing().bars(task)
+        || work.is_out_of_reach(task.id(), cx.now.time)
         || resource::is_barred(&cx.config.resources, work.robot(), stops, cx.travel.map())
 }

@@ -1,6 +1,8 @@
 //! The calls that a node makes to its robot, and the order in which the robot's parts answer them.
 
-use alloc::string::String;
+mod prices;
+mod resources;
+
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
@@ -13,32 +15,27 @@ use super::report::{Report, ReportError};
 use super::service::{HaltChange, Service};
 use super::tasks::Held;
 use super::work::{Reported, Work};
-use super::{charging, energy, price, recall};
-use crate::bid::Decline;
+use super::{energy, recall};
 use crate::config::Config;
 use crate::context::Context;
 use crate::epoch::Epoch;
 use crate::health::{Effect, Restriction};
-use crate::holdup::Holdups;
 use crate::ids::{NodeId, TaskId};
 use crate::invalid::Invalid;
 use crate::ledger::commitment::CommitmentMessage;
 use crate::ledger::{Commitment, Entry};
 use crate::message::briefing::Briefing;
-use crate::message::{Forfeit, Halt, Heard, Message};
+use crate::message::{Forfeit, Halt, Heard, Message, News};
 use crate::orders::ChargeError;
 use crate::output::{Event, StopReason};
 use crate::place::{Place, Pose};
-use crate::pricing::{OwnPrice, Pricing};
 use crate::quorum::Quorum;
 use crate::record::TaskRecord;
-use crate::resource::Bookings;
 use crate::robot::Robot;
 use crate::rollout::Condition;
-use crate::schedule::{Planned, Quote, Schedule};
-use crate::standing::Standing;
+use crate::schedule::{Planned, Schedule};
 use crate::strategy;
-use crate::task::{Priority, Task};
+use crate::task::Task;
 use crate::time::Time;
 
 /// What a node has if it is a robot.
@@ -414,6 +411,21 @@ impl RobotRole {
         Chooser::new(&mut self.work, &self.service)
     }
 
+    /// The robot is cut off, and begins the best-effort tasks that it has chosen. Returns them.
+    pub(crate) fn begin_without_grant(&mut self, cx: &mut Context<'_>) -> Vec<Arc<Task>> {
+        self.work.begin_without_grant(&self.service, cx)
+    }
+
+    /// The epoch under which the robot has done `task`, until a majority has noted that.
+    pub(crate) fn done_under(&self, task: TaskId) -> Option<Epoch> {
+        let (epoch, news) = self.work.news().pending_of(task)?;
+        (*news == News::Done).then_some(epoch)
+    }
+
+    pub(crate) fn follow_link(&mut self, has_link: bool, cx: &mut Context<'_>) {
+        self.work.follow_link(has_link, &self.service, cx);
+    }
+
     /// Sets out for what comes first, and claims what the robot took.
     pub(crate) fn go_on(&mut self, cx: &mut Context<'_>) {
         if self.work.tasks().has_new_claim() {
@@ -557,135 +569,5 @@ impl RobotRole {
             self.hand_over_waiting(cx);
         }
         self.work.steer(&self.service, cx);
-    }
-}
-
-/// Own prices, and estimates.
-impl RobotRole {
-    pub(crate) fn set_pricing(&mut self, pricing: Option<Arc<dyn Pricing>>) {
-        self.work.pricer_mut().set(pricing);
-    }
-
-    pub(crate) const fn has_pricing(&self) -> bool {
-        self.work.pricer().is_set()
-    }
-
-    pub(crate) fn own_price(&self, task: &Task) -> OwnPrice {
-        self.work.pricer().price(task)
-    }
-
-    pub(crate) const fn holdups(&self) -> Option<&Arc<Holdups>> {
-        self.work.holdups()
-    }
-
-    pub(crate) fn slowness(&self) -> f64 {
-        self.work.pricer().slowness()
-    }
-
-    /// Plans with the slowness that the application states now.
-    pub(crate) fn follow_slowness(&mut self, cx: &mut Context<'_>) {
-        if self.work.pricer_mut().read_slowness() {
-            self.set_pace(self.pace, cx);
-        }
-    }
-
-    /// What the robot would answer if `task` were for sale. It takes nothing.
-    pub(crate) fn quote(
-        &mut self,
-        task: &Task,
-        standing: &Standing,
-        cx: &mut Context<'_>,
-    ) -> Result<Quote, Decline> {
-        if let Some(need) = self.state().lacks(task.needs()) {
-            return Err(Decline::Needs(need.clone()));
-        }
-        self.work.replan(cx);
-        let job = price::job_of(self.work.new_key(), task, standing, &self.work, cx);
-        price::of_task(task, job.as_ref(), &self.work, &self.service, cx)
-    }
-}
-
-/// Resources.
-impl RobotRole {
-    pub(crate) fn task_in_hand(&self) -> Option<&Task> {
-        Some(self.work.in_hand()?.task())
-    }
-
-    /// The priority of a task, or the one that it has inherited.
-    pub(crate) fn priority_of(&self, task: &Task) -> Priority {
-        self.work.priority_of(task)
-    }
-
-    /// The stop that the robot drives to or works at, if `task` is the task in hand.
-    pub(crate) fn next_stop(&self, task: TaskId) -> Option<Place> {
-        self.work.in_hand().filter(|held| held.id() == task)?.next_stop()
-    }
-
-    /// The robot waits for resources until about `turn`, or does not wait.
-    pub(crate) fn expect_turn(&mut self, turn: Option<Time>, cx: &mut Context<'_>) {
-        self.work.plan_for_turn(turn, cx);
-    }
-
-    /// The body has stopped and forgotten its goal, because a lease on a resource is ending.
-    pub(crate) fn lose_resource(&mut self, cx: &mut Context<'_>) {
-        self.work.lose_way(&self.service, cx);
-        self.work.steer(&self.service, cx);
-    }
-
-    /// Whether the robot waits for a charger that is a resource, drives to one, or charges there.
-    pub(crate) const fn needs_charger(&self) -> bool {
-        self.work.charging().needs_resource()
-    }
-
-    /// Whether the robot waits for any charger, drives to one, or charges.
-    pub(crate) const fn is_charging(&self) -> bool {
-        self.work.charging().is_on()
-    }
-
-    #[cfg(feature = "sim")]
-    pub(crate) const fn will_retry_charging(&self) -> bool {
-        self.work.charging().will_retry()
-    }
-
-    /// The chargers among the resources that this robot can use, the nearest first. If there is none, the robot stops
-    /// waiting for one.
-    pub(crate) fn chargers_to_ask_for(&mut self, cx: &mut Context<'_>) -> Option<Vec<String>> {
-        self.work.choose_chargers(cx)
-    }
-
-    /// Whether the chargers that the robot can reach have changed since it asked for one.
-    pub(crate) fn must_choose_charger_again(&mut self) -> bool {
-        self.work.take_stale_charger_request()
-    }
-
-    /// Whether the body was called off its charger since the last call.
-    pub(crate) const fn take_call_off(&mut self) -> bool {
-        self.work.take_call_off()
-    }
-
-    /// Under traffic control: whether the robot stands at the end of its floor, short of any goal.
-    pub(crate) fn note_lack_of_floor(&mut self, lacks_floor: bool, cx: &mut Context<'_>) {
-        self.work.limit_wait_for_charger(lacks_floor, cx);
-    }
-
-    pub(crate) fn charging_priority(&self, config: &Config) -> Priority {
-        charging::priority_at(self.work.charge(), config)
-    }
-
-    /// That of the request for the charger itself. A top-up comes after all others, and witnesses know it by that.
-    pub(crate) fn charger_priority(&self, config: &Config) -> Priority {
-        match self.work.charging().is_top_up() {
-            true => Priority::Low,
-            false => self.charging_priority(config),
-        }
-    }
-
-    /// The robot waits for a charger until about `turn`, or has `held` one.
-    pub(crate) fn expect_charger(&mut self, turn: Option<Time>, held: Option<Place>) {
-        self.work.plan_for_charger(turn, held);
-    }
-
-    pub(crate) fn receive_bookings(&mut self, bookings: &Bookings, cx: &Context<'_>) {
-        self.work.plan_for_bookings(bookings, cx);
     }
 }

@@ -249,6 +249,17 @@ impl Tasks {
         self.claimant.answered(from, heard.ask, &heard.refused, now)
     }
 
+    /// Lets the robot act on the best-effort tasks that no witness has answered for, and returns them.
+    pub(super) fn take_without_grant(&mut self, now: Time) -> Vec<Arc<Task>> {
+        let is_unanswered = |held: &Held| !self.may_act(held.id(), now) && self.barrier(held.id()).is_none();
+        let tasks = self.select(|held| !held.is_exclusive() && is_unanswered(held));
+        tasks.iter().for_each(|task| self.claimant.touch(*task));
+        tasks
+            .iter()
+            .filter_map(|task| Some(self.get(*task)?.task.clone()))
+            .collect()
+    }
+
     /// Whether a majority has granted the task, once at least.
     pub(super) fn was_granted(&self, task: TaskId) -> bool {
         self.claimant.get(task).and_then(Lease::until).is_some()

@@ -3,6 +3,7 @@
 //! Each task that the robot claims is in its plan, and the body works only on a task that the robot may act on. Other
 //! parts can read all of this, but change it only through the methods here.
 
+mod apart;
 mod briefing;
 mod charge;
 mod reports;
@@ -21,6 +22,7 @@ use super::news::FinalNews;
 use super::own_price::Pricer;
 use super::plan::Plan;
 use super::tasks::{Held, Tasks};
+use super::trail::Trail;
 use crate::bid::Decline;
 use crate::config::Config;
 use crate::context::Context;
@@ -52,6 +54,7 @@ pub(super) struct Work {
     commitments: Commitments,
     briefed: Briefed,
     pricer: Pricer,
+    trail: Trail,
 }
 
 /// What has come of a report that fits the task in hand.
@@ -75,6 +78,7 @@ impl Work {
             charging: Charging::default(),
             briefed: Briefed::default(),
             pricer: Pricer::default(),
+            trail: Trail::default(),
             robot,
         }
     }
@@ -397,6 +401,8 @@ impl Work {
 impl Work {
     pub(super) fn set_quorum(&mut self, quorum: Quorum) {
         self.tasks.change_quorum(quorum);
+        // A majority of the new witnesses must have the commitments before the body goes on.
+        self.commitments.ask_anew();
     }
 
     /// A heartbeat is about to be sent. Returns its number.
@@ -455,7 +461,7 @@ impl Work {
         let report = Message::Report { task, epoch, news };
         let (all, results) = (self.tasks.quorum().all(), self.news.results_of(task));
         cx.out
-            .send_with_results(all, Class::Control, report, results, cx.config.limits.frame);
+            .send_with_results(all, Class::Control, report, results, cx.config.limits.message());
     }
 
     /// Tells how the ownership of a task ended, and keeps that for the heartbeats.

@@ -15,7 +15,10 @@ use super::turn::Turn;
 use super::{Node, Parts};
 use crate::context::Context;
 use crate::ids::{NodeId, TaskId};
+use crate::invalid::{Invalid, Problem};
 use crate::ledger::change::ChangeMessage;
+use crate::record::TaskRecord;
+use crate::task::Assurance;
 use crate::task::{Task, TaskChange};
 use crate::time::Time;
 use crate::travel::Travel;
@@ -38,7 +41,14 @@ impl Node {
     ) -> Result<ChangeId, ChangeError> {
         self.note(|| Input::Change(now, task, change.clone()));
         self.see_absence(now, false);
-        let takes_part = self.takes_part() && !self.gate.is_unsure();
+        let is_best_effort = |record: &TaskRecord| record.task.assurance() == Assurance::BestEffort;
+        let record = self.coordinator.as_ref().and_then(|own| own.record(task));
+        if self.extensions.apart.works() && record.is_some_and(is_best_effort) {
+            let problem =
+                Problem::Other("is best-effort, so a group that is cut off may have begun it: cancel it");
+            return Err(ChangeError::Invalid(Invalid::new("task", problem)));
+        }
+        let takes_part = self.is_admitted() && self.extensions.observer.is_none();
         self.with(now, travel, |parts, cx| {
             let coordinator = parts.coordinator.as_ref();
             let coordinator = coordinator.filter(|one| takes_part && one.witness().is_ready());

@@ -175,6 +175,10 @@ impl Observer for Checks<'_> {
                 node,
                 event: Event::Joined { heard, .. },
             } if self.quorum.is_majority(|witness| heard.contains(&witness)) => self.note_join(*node),
+            Happening::Event {
+                event: Event::Witnesses(edition),
+                ..
+            } if edition.number() > self.quorum.edition() => self.quorum = edition.quorum(),
             _ => {}
         }
         self.observer.observe(now, happening);

@@ -79,6 +79,13 @@ impl HaltStorm {
         HaltStorm { fleet, plans }
     }
 
+    /// Lets the fleet [replace its witnesses](Astray::replaces_witnesses).
+    #[must_use]
+    pub const fn replacing_witnesses(mut self) -> Self {
+        self.fleet.replaces_witnesses = true;
+        self
+    }
+
     fn play(&self, sim: &mut Sim, checks: &mut Checks<'_>) -> Result<(), (&'static str, String)> {
         let (calm, mut people) = (
             self.fleet.storm.calm(),
@@ -94,6 +101,7 @@ impl HaltStorm {
                 let _ = sim.set_faults(Faults::default());
                 let _ = sim.set_topology(Topology::Full);
             }
+            sim.succession.broken.take().map_or(Ok(()), Err)?;
             people.act(sim, checks);
             checks.note_holders(sim);
             if now == calm + SETTLE {
@@ -125,6 +133,10 @@ impl Case for HaltStorm {
         };
         let mut checks = Checks::new(&self.fleet.storm, observer);
         let broken = self.play(&mut sim, &mut checks).err();
+        sim.succession
+            .covered
+            .iter()
+            .for_each(|name| checks.coverage.count(name, 1));
         Verdict::new(broken, checks.coverage, sim.now())
     }
 }

@@ -41,6 +41,9 @@ pub struct Astray {
     pub odd: BTreeMap<NodeId, Odd>,
     /// Mistakes that people make during the run.
     pub incidents: Vec<Incident>,
+    /// Whether the fleet [replaces its witnesses](crate::Succession), with little patience. Witnesses then also hand over,
+    /// and die between the two steps. Use this without `incidents`.
+    pub replaces_witnesses: bool,
 }
 
 /// How the settings of a node differ from those of its fleet.
@@ -154,6 +157,7 @@ impl From<Storm> for Astray {
             first_version: BTreeSet::new(),
             odd: BTreeMap::new(),
             incidents: Vec::new(),
+            replaces_witnesses: false,
         }
     }
 }
@@ -174,6 +178,15 @@ impl Case for Astray {
 }
 
 impl Astray {
+    /// Returns `storm` in a fleet that [replaces its witnesses](Self::replaces_witnesses). In most such storms nodes ask.
+    pub fn replacing_witnesses(storm: Storm) -> Self {
+        Astray {
+            asks: !storm.seed.is_multiple_of(4),
+            replaces_witnesses: true,
+            ..storm.into()
+        }
+    }
+
     /// Runs the storm and the calm after it. Checks the promises after every step, and stops when one is broken.
     pub fn run_storm(&self, observer: &mut dyn Observer) -> Verdict {
         trial::run_with_human_errors(self, observer)

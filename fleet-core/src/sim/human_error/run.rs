@@ -20,6 +20,9 @@ impl Sim {
     /// The simulation of a storm with human errors.
     pub(in crate::sim) fn with_human_errors(case: &Astray) -> Result<Self, SetupError> {
         let mut sim = Sim::new(case.storm.setup())?;
+        if case.replaces_witnesses {
+            sim.storm_succession(case.storm.seed, case.storm.calm())?;
+        }
         if !case.asks {
             return Ok(sim);
         }
@@ -30,12 +33,10 @@ impl Sim {
             let settings = case.odd.get(&id).map(|odd| odd.settings(&sim.config));
             let place = &mut sim.slots[k];
             place.program = Program {
-                rules: None,
                 asks: !case.first_version.contains(&id),
                 settings: settings.filter(|settings| settings.check().is_ok()),
                 numbers: scramble(case.storm.seed ^ scramble(k as u64)),
-                allocator: None,
-                pricing: None,
+                ..place.program.clone()
             };
             place.boot = 0;
             place.node = place.next_start(&sim.config, true)?;

@@ -143,6 +143,9 @@ impl Sim {
 
     /// What happens to a node, if the fleet can bear it: nothing is lost for good while another witness asks for its memory.
     pub(in crate::sim) fn bearable(&mut self, slot: usize, what: Trouble) -> Option<Trouble> {
+        if self.succession.is_stormed() {
+            return Some(self.bearable_in_succession(slot, what));
+        }
         let node = self.slots[slot].node.id();
         if !self.human_errors.asks || !self.config.is_witness(node) {
             return Some(what);

@@ -112,7 +112,7 @@ impl Checks {
         let witnesses = || {
             sim.slots
                 .iter()
-                .filter(|slot| sim.config.is_witness(slot.node.id()))
+                .filter(|slot| slot.node.config().is_witness(slot.node.id()))
         };
         let is_known = |task: &TaskId| self.tasks.contains_key(task);
         for (task, load) in cargo

@@ -26,7 +26,7 @@ impl Sim {
         let rules = rules.with_robots(self.robots.len());
         for slot in &mut self.slots {
             slot.program.rules = Some(rules.clone());
-            slot.program.control_movement(&mut slot.node)?;
+            slot.program.set_up(&mut slot.node)?;
             slot.body.iter_mut().for_each(|body| body.put_under_control());
         }
         self.count_overlaps(rules.body_radius());

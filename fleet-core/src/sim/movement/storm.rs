@@ -98,6 +98,7 @@ pub struct FloorStorm {
     /// In order.
     incidents: Vec<(Time, Incident)>,
     traits: Vec<&'static str>,
+    replaces_witnesses: bool,
 }
 
 #[derive(Clone, Debug)]
@@ -162,6 +163,7 @@ impl FloorStorm {
             stalls,
             incidents,
             traits,
+            replaces_witnesses: false,
         }
     }
 
@@ -214,6 +216,7 @@ impl FloorStorm {
             stalls: (random.corner(0.0, 0.1), random.span(0.3, 10.0)),
             has_room: false,
             traits: Vec::new(),
+            replaces_witnesses: false,
             footprints,
             storm,
             rules,
@@ -233,6 +236,15 @@ impl FloorStorm {
             .incidents
             .retain(|(_, incident)| matches!(incident, Incident::Close(_) | Incident::Calm));
         drawn
+    }
+
+    /// Lets the fleet [replace its witnesses](crate::sim::Astray::replaces_witnesses). People then keep the map.
+    #[must_use]
+    pub fn replacing_witnesses(mut self) -> Self {
+        self.incidents
+            .retain(|(_, incident)| !matches!(incident, Incident::NewMap(..)));
+        self.replaces_witnesses = true;
+        self
     }
 
     /// Runs the storm and the calm after it, and tells `observer` everything that happens. Checks T1 to T4, B4, and the
@@ -258,7 +270,10 @@ impl FloorStorm {
             match Sim::new(self.storm.setup()).and_then(|sim| sim.with_movement(self.rules.clone())) {
                 Ok(mut sim) => {
                     let broken = self.go(&mut sim, &mut watch).err();
-                    let covered = watch.energy.coverage(&sim);
+                    let covered = watch
+                        .energy
+                        .coverage(&sim)
+                        .chain(sim.succession.covered.iter().copied());
                     covered.for_each(|name| watch.coverage.count(name, 1));
                     (broken, sim.now())
                 }
@@ -274,6 +289,10 @@ impl FloorStorm {
     }
 
     fn go(&self, sim: &mut Sim, watch: &mut Watch<'_>) -> Result<(), Broken> {
+        if self.replaces_witnesses {
+            let stormed = sim.storm_succession(self.storm.seed, self.storm.calm());
+            stormed.map_err(|error| ("setup", error.to_string()))?;
+        }
         if let Some(walkers) = &self.walkers {
             return self.go_with(walkers, sim, watch);
         }

@@ -68,7 +68,8 @@ impl SentWays {
 }
 
 impl Briefings {
-    /// Robots will be asked about a task, and must first hear what holds them up on its way. Returns whether anything may.
+    /// Robots will be asked about a task, and must first hear what holds them up on its way. Returns whether the floor
+    /// has any holdup, so that a briefing follows.
     pub(super) fn send_before_bids(&mut self, facts: &Facts, cx: &Context<'_>) -> bool {
         let has_trouble = !facts.trouble.is_none();
         if has_trouble {

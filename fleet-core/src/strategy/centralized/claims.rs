@@ -89,6 +89,8 @@ impl Coordinator {
         let mut noted = Vec::new();
         for (task, epoch, news) in &beat.news {
             match self.news(from, *task, *epoch, news, cx) {
+                // The robot would count this witness towards a majority of another set.
+                _ if beat.edition != cx.config.edition => {}
                 Said::Kept => noted.push((*task, *epoch)),
                 Said::Unknown => refused.push((*task, *epoch, Refusal::Unknown)),
                 Said::Late | Said::Unheard => {}

@@ -66,7 +66,10 @@ impl Coordinator {
         match effect {
             Effect::Store(entry) => cx.out.store(entry),
             Effect::Send(to, between) => {
-                let (results, limit) = (self.facts.witness.results_for(&between), cx.config.limits.frame);
+                let (results, limit) = (
+                    self.facts.witness.results_for(&between),
+                    cx.config.limits.message(),
+                );
                 let message = Message::Witness(cx.config.edition, between);
                 cx.out
                     .send_with_results(&[to], Class::Control, message, results, limit);

@@ -481,6 +481,11 @@ impl Coordinator {
         self.catch_up(cx);
     }
 
+    pub(crate) fn answer_observer(&mut self, from: NodeId, between: Between, cx: &mut Context<'_>) {
+        self.facts.witness.answer_observer(from, between);
+        self.catch_up(cx);
+    }
+
     pub(crate) fn handle_witness(
         &mut self,
         from: NodeId,

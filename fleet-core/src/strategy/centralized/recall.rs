@@ -53,6 +53,11 @@ impl Coordinator {
         self.facts.witness.forget_all();
     }
 
+    /// It was made a witness while it ran.
+    pub(crate) fn begin_as_newcomer(&mut self) {
+        self.facts.witness.begin_as_newcomer();
+    }
+
     /// Robots will tell what they know, if that is so.
     pub(crate) fn ask_robots(&mut self) {
         self.recall = self.is_blank().then(Recall::default);

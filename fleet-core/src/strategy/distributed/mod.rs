@@ -139,6 +139,11 @@ impl Distributed {
         }
     }
 
+    /// How many nodes it hears directly.
+    pub(crate) const fn neighbour_count(&self) -> usize {
+        self.neighbours.len()
+    }
+
     /// Whether it does anything.
     pub(crate) const fn takes_part(&self) -> bool {
         self.chooses || self.called

@@ -145,6 +145,10 @@ impl Neighbours {
         new
     }
 
+    pub(super) const fn len(&self) -> usize {
+        self.all.len()
+    }
+
     /// Whether there are so many that little is to be said to all of them.
     pub(super) const fn are_many(&self) -> bool {
         self.all.len() > MANY

@@ -241,7 +241,7 @@ impl Commitments {
         quorum.is_majority(|node| self.stored_by.contains(&node) || self.earlier.contains(&node))
     }
 
-    fn ask_anew(&mut self) {
+    pub(in crate::node::robot) fn ask_anew(&mut self) {
         self.ask = self.ask.checked_add(1).unwrap_or(1);
         self.stored_by.clear();
         if !self.own.is_empty() {

@@ -87,6 +87,9 @@ impl Work {
     fn lose_lease(&mut self, task: TaskId, service: &Service, cx: &mut Context<'_>) {
         let in_hand = self.in_hand().filter(|held| held.id() == task);
         let retreats = in_hand.is_some_and(|held| held.task().alone() == Alone::Retreat);
+        if in_hand.is_some() {
+            self.trail.note_loss(task, cx);
+        }
         self.forfeit(task, Forfeit::LeaseLost, cx);
         if retreats && self.motion.find_refuge(self.robot.pose().place, cx) {
             self.go_to_refuge(service, cx);

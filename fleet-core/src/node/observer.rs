@@ -1,0 +1,206 @@
+//! A node without a vote that follows the fleet, and what the witnesses do for it.
+//!
+//! An observer has a coordinator like a witness. It compares its records and documents with those of the witnesses, which
+//! answer and take nothing over. The leader also passes on what robots tell it. Whatever else the observer's coordinator
+//! would send or store is dropped.
+
+use alloc::vec::Vec;
+
+use serde::{Deserialize, Serialize};
+
+use super::Parts;
+use crate::context::Context;
+use crate::ids::{NodeId, RobotId};
+use crate::ledger::{Entry, commitment};
+use crate::message::{KINDS, Message};
+use crate::output::{Event, Output, Outside};
+use crate::sorted::{SortedMap, SortedSet};
+use crate::store::Summary;
+use crate::strategy::Coordinator;
+use crate::time::Time;
+use crate::transport::{Class, Destination};
+use crate::{movement, resource, wire};
+
+/// The kind of the frames.
+pub(crate) const KIND: u8 = 85;
+/// The most observers that a witness serves.
+const OBSERVERS: usize = 8;
+/// The frames of robots that an observer needs, beside their introductions, heartbeats and flags.
+const PASSED_ON: [u8; 5] = [
+    super::halts::KIND,
+    movement::KIND,
+    resource::KIND,
+    resource::PRESENCE_KIND,
+    commitment::KIND,
+];
+/// The frames that an observer sends, beside its introductions and what it asks of the records.
+const SENT: [u8; 4] = [
+    KIND,
+    super::requests::KIND,
+    super::succession::KIND,
+    super::short_introduction::KIND,
+];
+
+/// New variants come last, because the number of a variant is part of the wire format.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub(crate) enum ObserverMessage {
+    /// To each witness, once a heartbeat. Only the one that is to pass on gets the details.
+    Follow(Option<Details>),
+    /// A frame of this node.
+    PassedOn(NodeId, Vec<u8>),
+    NotAllowed,
+}
+
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub(crate) struct Details {
+    documents: Summary,
+    /// The robots whose introductions the observer lacks.
+    strangers: Vec<RobotId>,
+}
+
+/// At an observer.
+#[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
+pub(super) struct Observer {
+    pub(super) next: Time,
+    strangers: SortedSet<RobotId>,
+    /// When it last had a leader.
+    led: Option<Time>,
+    is_refused: bool,
+}
+
+/// At a witness: until when it serves each observer, and whether it passes on frames to it.
+pub(super) type Observers = SortedMap<NodeId, (Time, bool)>;
+
+/// Whether an observer lets this output out.
+pub(super) fn may_leave(output: &Output) -> bool {
+    match output {
+        Output::Store(entry) => matches!(entry, Entry::Started(_) | Entry::Witnesses(_)),
+        Output::Send(outgoing) => match wire::extension(&outgoing.frame) {
+            Some(kind) => SENT.contains(&kind),
+            None => {
+                wire::kind(&outgoing.frame).is_some_and(|it| ["introduction", "witness"].contains(&KINDS[it]))
+            }
+        },
+        Output::Event(_) => true,
+    }
+}
+
+fn send(to: NodeId, message: &ObserverMessage, cx: &mut Context<'_>) {
+    cx.out
+        .send_extension(Destination::Node(to), Class::State, KIND, message);
+}
+
+impl Parts<'_> {
+    /// Returns a frame that a witness has passed on, and its sender.
+    pub(super) fn handle_observer(
+        &mut self,
+        from: NodeId,
+        message: ObserverMessage,
+        cx: &mut Context<'_>,
+    ) -> Option<(NodeId, Vec<u8>)> {
+        let observer = self
+            .extensions
+            .observer
+            .as_mut()
+            .filter(|_| cx.config.is_witness(from));
+        match (message, observer) {
+            (ObserverMessage::Follow(details), _) if cx.config.is_witness(self.id) => {
+                self.serve(from, details, cx)
+            }
+            (ObserverMessage::PassedOn(sender, frame), Some(_)) => return Some((sender, frame)),
+            (ObserverMessage::NotAllowed, Some(observer)) if !observer.is_refused => {
+                observer.is_refused = true;
+                let why = "it does not trust this observer".into();
+                cx.out.event(Event::KeptOut(Outside::Unfit { with: from, why }));
+            }
+            _ => {}
+        }
+        None
+    }
+
+    /// Whether this witness serves `node` as an observer.
+    pub(super) fn is_observed_by(&self, node: NodeId) -> bool {
+        self.extensions.observers.contains_key(&node)
+    }
+
+    /// A witness passes on a robot's message. An observer notes whether it knows the robot.
+    pub(super) fn pass_on_message(&mut self, from: NodeId, message: &Message, cx: &mut Context<'_>) {
+        if let (Some(observer), Message::Heartbeat(beat)) = (&mut self.extensions.observer, message) {
+            let member = self.coordinator.as_ref().and_then(|own| own.member(from.robot()));
+            let has_room = observer.strangers.len() < cx.config.limits.batch;
+            if has_room && member.is_none_or(|member| member.boot() < beat.boot) {
+                observer.strangers.insert(from.robot());
+            }
+        }
+        let is_needed = matches!(
+            message,
+            Message::Hello { .. } | Message::Heartbeat(_) | Message::Halts(_)
+        );
+        if is_needed && !self.extensions.observers.is_empty() {
+            self.pass_on(from, &wire::encode(message), cx);
+        }
+    }
+
+    pub(super) fn pass_on_extension(&self, from: NodeId, frame: &[u8], cx: &mut Context<'_>) {
+        if wire::extension(frame).is_some_and(|kind| PASSED_ON.contains(&kind)) {
+            self.pass_on(from, frame, cx);
+        }
+    }
+
+    pub(super) fn step_observer(&mut self, cx: &mut Context<'_>) {
+        let (now, leader) = (cx.now.time, self.hearing.leader());
+        self.extensions.observers.retain(|_, (until, _)| now < *until);
+        let Some(observer) = self.extensions.observer.as_mut().filter(|it| now >= it.next) else {
+            return;
+        };
+        observer.next = now + cx.config.heartbeat;
+        // The witnesses may have forgotten tasks that are still open here.
+        if observer
+            .led
+            .take_if(|led| now.since(*led) > cx.config.keep)
+            .is_some()
+        {
+            *self.coordinator = Some(Coordinator::new(self.id, self.boot, cx.config));
+        }
+        observer.led = leader.map(|_| now).or(observer.led);
+        for witness in cx.config.quorum().all() {
+            let details = (Some(*witness) == leader).then(|| Details {
+                documents: self.extensions.store.summary(),
+                strangers: core::mem::take(&mut observer.strangers).into_iter().collect(),
+            });
+            send(*witness, &ObserverMessage::Follow(details), cx);
+        }
+    }
+
+    fn serve(&mut self, observer: NodeId, details: Option<Details>, cx: &mut Context<'_>) {
+        if !self.extensions.rights.trusts(observer) {
+            return send(observer, &ObserverMessage::NotAllowed, cx);
+        }
+        let observers = &mut self.extensions.observers;
+        if observers.len() >= OBSERVERS && !observers.contains_key(&observer) {
+            return;
+        }
+        observers.insert(
+            observer,
+            (cx.now.time + cx.config.suspicion * 2, details.is_some()),
+        );
+        let Some((details, coordinator)) = details.zip(self.coordinator.as_ref()) else {
+            return;
+        };
+        self.extensions
+            .store
+            .send_beyond(observer, &details.documents, cx);
+        let strangers = details.strangers.into_iter().take(cx.config.limits.batch);
+        for member in strangers.filter_map(|robot| coordinator.member(robot)) {
+            let (boot, robot) = (member.boot(), member.as_introduced());
+            let (id, hello) = (robot.id().node(), wire::encode(&Message::Hello { boot, robot }));
+            send(observer, &ObserverMessage::PassedOn(id, hello), cx);
+        }
+    }
+
+    fn pass_on(&self, from: NodeId, frame: &[u8], cx: &mut Context<'_>) {
+        for (observer, _) in self.extensions.observers.iter().filter(|(_, (_, wants))| *wants) {
+            send(*observer, &ObserverMessage::PassedOn(from, frame.into()), cx);
+        }
+    }
+}

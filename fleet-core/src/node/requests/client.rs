@@ -1,0 +1,309 @@
+//! The requests of this node that wait for their answers.
+
+use alloc::string::ToString;
+use alloc::vec::Vec;
+use core::time::Duration;
+
+use super::answers::{RobotStatus, TaskEnd};
+use super::message::{KIND, RequestMessage};
+use crate::config::Config;
+use crate::features::Features;
+use crate::ids::{NodeId, RobotId, TaskId, scramble};
+use crate::node::Node;
+use crate::orders::{Command, Order, Outcome, Progress, Refusal, Stage, TaskOutcome};
+use crate::sorted::SortedMap;
+use crate::time::Time;
+use crate::transport::{Class, Destination};
+
+/// A request that nobody has made for this long has no caller that waits.
+const ABANDONED: Duration = Duration::from_secs(5);
+/// The longest pause between two repeats of an order. A witness drops one that it has not got for longer.
+const LONGEST_PAUSE: Duration = Duration::from_secs(2);
+/// The most requests of each kind that wait.
+const ROOM: usize = 4_096;
+/// A node asks again for the end of a task after this many heartbeats.
+pub(super) const RENEWAL: u32 = 5;
+
+#[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
+pub(in crate::node) struct Client {
+    orders: SortedMap<u64, Request<Progress>>,
+    ends: SortedMap<TaskId, Request<Result<TaskEnd, Refusal>>>,
+    list: Option<List>,
+    next_sweep: Time,
+    /// What this node asks of the witness on it.
+    pub(super) own: Vec<RequestMessage>,
+}
+
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+struct Request<T> {
+    /// When the caller last asked, and when to send again.
+    asked: Time,
+    next: Time,
+    tries: u32,
+    /// The latest answer of each witness, and since when it is final.
+    answers: SortedMap<NodeId, (Time, T)>,
+    is_told: bool,
+}
+
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+struct List {
+    number: u64,
+    asked: Time,
+    next: Time,
+    robots: Vec<RobotStatus>,
+    /// Set when the last page has come.
+    end: Option<Result<(), Refusal>>,
+}
+
+impl List {
+    fn last(&self) -> Option<RobotId> {
+        self.robots.last().map(|status| status.robot.id())
+    }
+}
+
+impl<T> Request<T> {
+    const fn new(now: Time) -> Self {
+        Request {
+            asked: now,
+            next: now,
+            tries: 0,
+            answers: SortedMap::new(),
+            is_told: false,
+        }
+    }
+
+    /// Whether to send now. The pause doubles from `first` to `longest`.
+    fn is_due(&mut self, now: Time, first: Duration, longest: Duration) -> bool {
+        let is_due = now >= self.next;
+        if is_due {
+            self.next = now + (first * (1 << self.tries.min(8))).min(longest);
+            self.tries = self.tries.saturating_add(1);
+        }
+        is_due
+    }
+}
+
+impl Request<Progress> {
+    /// The best answer. A witness that is behind may refuse what another one carries out, so a refusal waits for the others.
+    fn progress(&self, now: Time, config: &Config) -> Progress {
+        let rank = |(since, progress): &&(Time, Progress)| match progress.stage {
+            Stage::Done if refusals(&progress.outcome) == 0 => 6,
+            Stage::InForce => 5,
+            Stage::Alone => 4,
+            Stage::Waiting => 3,
+            Stage::Done if self.answers.len() == config.quorum().all().len() => 2,
+            Stage::Done if now.since(*since) >= config.auction => 2,
+            Stage::Hindered => 1,
+            _ => 0,
+        };
+        let fewest = |answer: &&(Time, Progress)| usize::MAX - refusals(&answer.1.outcome);
+        let best = self
+            .answers
+            .values()
+            .max_by_key(|answer| (rank(answer), fewest(answer)));
+        let best = best.filter(|answer| rank(answer) > 0);
+        best.map_or_else(|| Stage::Waiting.into(), |(_, progress)| progress.clone())
+    }
+}
+
+fn refusals(outcome: &Outcome) -> usize {
+    let is_refused = |(_, outcome): &&(TaskId, TaskOutcome)| {
+        matches!(outcome, TaskOutcome::Refused(_) | TaskOutcome::Contested)
+    };
+    outcome.tasks.iter().filter(is_refused).count() + usize::from(outcome.refusal.is_some())
+}
+
+fn refused(refusal: Refusal) -> Progress {
+    Progress {
+        outcome: refusal.into(),
+        ..Stage::Done.into()
+    }
+}
+
+fn too_many() -> Refusal {
+    Refusal::Other(alloc::format!("{ROOM} requests wait for an answer already"))
+}
+
+impl Client {
+    fn sweep(&mut self, now: Time) {
+        if now >= self.next_sweep {
+            self.next_sweep = now + ABANDONED;
+            self.orders
+                .retain(|_, request| now.since(request.asked) < ABANDONED);
+            self.ends
+                .retain(|_, request| now.since(request.asked) < ABANDONED);
+        }
+        self.list.take_if(|list| now.since(list.asked) >= ABANDONED);
+    }
+
+    /// Takes the answer of a witness.
+    pub(super) fn receive(&mut self, from: NodeId, answer: RequestMessage, now: Time) {
+        match answer {
+            RequestMessage::Progress(number, progress) => {
+                if let Some(request) = self.orders.get_mut(&number) {
+                    let known = request
+                        .answers
+                        .get(&from)
+                        .filter(|(_, it)| it.stage == Stage::Done);
+                    // An earlier answer may come later.
+                    if known.is_none_or(|(_, known)| refusals(&known.outcome) > 0) {
+                        let since = known.map_or(now, |(since, _)| *since);
+                        request.answers.insert(from, (since, progress));
+                    }
+                }
+            }
+            RequestMessage::Ended(task, end) => {
+                let request = self.ends.get_mut(&task);
+                let is_open = |it: &&mut Request<_>| !matches!(it.answers.get(&from), Some((_, Ok(_))));
+                if let Some(request) = request.filter(is_open) {
+                    request.answers.insert(from, (now, end));
+                }
+            }
+            RequestMessage::Robots(number, after, page) => {
+                let is_meant =
+                    |list: &&mut List| (list.number, list.last(), &list.end) == (number, after, &None);
+                if let Some(list) = self.list.as_mut().filter(is_meant) {
+                    list.next = now;
+                    list.end = match page {
+                        Ok((robots, more)) => {
+                            list.robots.extend(robots);
+                            (!more).then_some(Ok(()))
+                        }
+                        Err(refusal) => Some(Err(refusal)),
+                    };
+                }
+            }
+            _ => {}
+        }
+    }
+}
+
+impl Node {
+    /// Sends `order` to the witnesses if that is due, and returns what they have answered so far.
+    pub(in crate::node) fn ask_for_order(&mut self, now: Time, order: &Order) -> Progress {
+        if let Err(refusal) = self.check_witnesses() {
+            return refused(refusal);
+        }
+        if order
+            .commands
+            .iter()
+            .any(|it| matches!(it, Command::Application { .. }))
+        {
+            return refused(Refusal::Other(
+                "only a node with a vote can carry this order out".to_string(),
+            ));
+        }
+        let content = u64::from(order.content()) << 32 | u64::from(order.attempt);
+        let number = scramble(order.key() ^ scramble(content));
+        let config = self.live_config.as_deref().unwrap_or(&self.config);
+        let client = &mut self.extensions.client;
+        client.sweep(now);
+        if client.orders.len() >= ROOM && !client.orders.contains_key(&number) {
+            return refused(too_many());
+        }
+        let request = client.orders.entry(number).or_insert(Request::new(now));
+        request.asked = now;
+        let mut progress = request.progress(now, config);
+        let is_done = progress.stage == Stage::Done;
+        progress.is_new = is_done && !core::mem::replace(&mut request.is_told, true);
+        if !is_done && request.is_due(now, config.retry, LONGEST_PAUSE) {
+            // Without an id, each repeat would act again.
+            let own = scramble(number ^ self.id.scrambled() ^ scramble(self.boot.into()));
+            let id = order.id.or(Some(own));
+            let is_halt = order.commands.iter().any(|it| matches!(it, Command::Halt(_)));
+            let class = if is_halt { Class::Safety } else { Class::Control };
+            self.ask_witnesses(
+                class,
+                &RequestMessage::Order(number, Order { id, ..order.clone() }),
+            );
+        }
+        progress
+    }
+
+    pub(super) fn ask_for_end(&mut self, now: Time, task: TaskId) -> Result<Option<TaskEnd>, Refusal> {
+        self.check_witnesses()?;
+        let (client, config) = (&mut self.extensions.client, &self.config);
+        client.sweep(now);
+        if client.ends.len() >= ROOM && !client.ends.contains_key(&task) {
+            return Err(too_many());
+        }
+        let request = client.ends.entry(task).or_insert(Request::new(now));
+        request.asked = now;
+        let ends = request.answers.values().filter_map(|(_, end)| end.as_ref().ok());
+        if let Some(end) = ends.max_by_key(|end| end.results.len()) {
+            return Ok(Some(end.clone()));
+        }
+        // Each majority has a witness that knows an accepted task.
+        if config
+            .quorum()
+            .is_majority(|witness| request.answers.contains_key(&witness))
+        {
+            let answers = client.ends.remove(&task).map(|request| request.answers);
+            let mut refusals = answers.iter().flat_map(SortedMap::values);
+            return refusals
+                .next()
+                .map_or(Ok(None), |(_, refusal)| refusal.clone().map(Some));
+        }
+        if request.is_due(now, config.heartbeat, config.heartbeat * RENEWAL) {
+            request.answers.clear();
+            self.ask_witnesses(Class::Control, &RequestMessage::Await(task));
+        }
+        Ok(None)
+    }
+
+    pub(super) fn ask_for_list(&mut self, now: Time) -> Result<Option<Vec<RobotStatus>>, Refusal> {
+        self.check_witnesses()?;
+        let (retry, leader) = (self.config().retry, self.leader());
+        let client = &mut self.extensions.client;
+        client.sweep(now);
+        if let Some(List { robots, end, .. }) = client.list.take_if(|list| list.end.is_some()) {
+            return end.transpose().map(|_| Some(robots));
+        }
+        let list = client.list.get_or_insert(List {
+            number: now.as_micros(),
+            asked: now,
+            next: now,
+            robots: Vec::new(),
+            end: None,
+        });
+        list.asked = now;
+        if let Some(leader) = leader.filter(|_| now >= list.next) {
+            list.next = now + retry * 2;
+            let message = RequestMessage::List(list.number, list.last());
+            self.ask(leader, Class::Control, &message);
+        }
+        Ok(None)
+    }
+
+    pub(in crate::node) fn pass_on_marker(&mut self, marker: u64) {
+        self.ask_witnesses(Class::Control, &RequestMessage::Marker(marker));
+    }
+
+    /// Refuses at once what no witness would answer.
+    fn check_witnesses(&self) -> Result<(), Refusal> {
+        let witnesses = &self.config.witnesses;
+        let is_earlier = |witness: &NodeId| self.gate.register.lacks_now(*witness, Features::REQUESTS);
+        match witnesses.iter().all(is_earlier) {
+            true => Err(Refusal::Unsupported(witnesses[0])),
+            false => Ok(()),
+        }
+    }
+
+    fn ask_witnesses(&mut self, class: Class, message: &RequestMessage) {
+        for witness in self.config.quorum().all() {
+            self.ask(*witness, class, message);
+        }
+    }
+
+    fn ask(&mut self, witness: NodeId, class: Class, message: &RequestMessage) {
+        if !self.is_admitted() || self.gate.register.lacks_now(witness, Features::REQUESTS) {
+            return;
+        }
+        match witness == self.id {
+            true => self.extensions.client.own.push(message.clone()),
+            false => self
+                .out
+                .send_extension(Destination::Node(witness), class, KIND, message),
+        }
+    }
+}

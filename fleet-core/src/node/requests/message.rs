@@ -1,0 +1,51 @@
+//! The frames of requests and of their answers.
+
+use alloc::vec::Vec;
+
+use serde::{Deserialize, Serialize};
+
+use super::answers::{RobotStatus, TaskEnd};
+use crate::ids::{RobotId, TaskId};
+use crate::orders::{Order, Progress, Refusal};
+
+/// The kind of the frames.
+pub(crate) const KIND: u8 = 82;
+
+/// New variants come last, because the number of a variant is part of the wire format.
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+pub(crate) enum RequestMessage {
+    /// An order, under a number that the answer repeats.
+    Order(u64, Order),
+    Progress(u64, Progress),
+    /// The witness answers when the task has ended, or at once if it knows no such task.
+    Await(TaskId),
+    Ended(TaskId, Result<TaskEnd, Refusal>),
+    /// Asks for the robots after this one, under a number that the answer repeats.
+    List(u64, Option<RobotId>),
+    /// The next robots, and whether more follow.
+    Robots(u64, Option<RobotId>, Result<(Vec<RobotStatus>, bool), Refusal>),
+    /// For the application of the receiver.
+    Message(Vec<u8>),
+    /// An observer passes on the [marker](Order::marker) of a halt.
+    Marker(u64),
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::orders::{Command, Right};
+    use crate::wire;
+
+    #[test]
+    fn the_first_format_is_written() {
+        let frame = |message| wire::encode_extension(KIND, &message);
+        let task = [&[16][..], &[0; 15], &[9]].concat();
+        let order = Order::new(5, Command::Cancel(alloc::vec![TaskId::from_u128(9)]));
+        let bytes = [&[1, 82, 0, 7, 1, 5, 1, 7, 1][..], &task, &[0; 6]].concat();
+        assert_eq!(frame(RequestMessage::Order(7, order)), bytes);
+        let refused =
+            RequestMessage::Ended(TaskId::from_u128(9), Err(Refusal::NotAllowed(Some(Right::List))));
+        assert_eq!(frame(refused), [&[1, 82, 3][..], &task, &[1, 28, 1, 4]].concat());
+        assert_eq!(frame(RequestMessage::Message(alloc::vec![8])), [1, 82, 6, 1, 8]);
+    }
+}

@@ -1,0 +1,17 @@
+//! Any node is a client of the witnesses: it sends them orders, and asks how a task has ended and which robots there are.
+//!
+//! As with [`Node::give_order`](crate::Node::give_order), the application repeats its call until that has the answer. The
+//! node repeats the frame only within such a call, so a request that its caller has given up never acts later.
+
+mod answers;
+mod calls;
+mod client;
+mod message;
+mod witness;
+
+pub use answers::{RobotStatus, TaskEnd};
+pub(super) use client::Client;
+pub(crate) use message::KIND;
+#[cfg(feature = "sim")]
+pub(crate) use message::RequestMessage;
+pub(super) use witness::Awaited;

@@ -1,0 +1,187 @@
+//! What a node knows of the succession, and which step a leader proposes.
+
+use alloc::vec::Vec;
+use core::cmp::Reverse;
+use core::time::Duration;
+
+use super::message::{State, Wish};
+use super::rules::Succession;
+use crate::config::Config;
+use crate::edition::Edition;
+use crate::ids::NodeId;
+use crate::ledger::Stamp;
+use crate::planted::{self, Bug};
+use crate::sorted::SortedMap;
+use crate::strategy::Coordinator;
+use crate::time::Time;
+
+/// A node repeats its state after this many heartbeats.
+pub(super) const SELDOM: u32 = 5;
+
+#[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
+pub(in crate::node) struct Rotation {
+    /// `None` unless the application has opted in.
+    pub(in crate::node) rules: Option<Succession>,
+    /// The latest edition that the fleet has agreed on; `None` while the node has that of its settings.
+    pub(in crate::node) edition: Option<Edition>,
+    /// When the node took it.
+    since: Time,
+    /// Of the version of the document that was read last.
+    pub(super) stamp: Option<Stamp>,
+    pub(super) is_leaving: bool,
+    /// Whether a witness has shown that it takes part in the succession.
+    pub(super) is_asked: bool,
+    /// What the node has told last, and when it tells that again.
+    pub(super) told: Option<State>,
+    pub(super) next_state: Time,
+    pub(in crate::node) next_look: Time,
+    /// At a witness: what each node has told, and when.
+    states: SortedMap<NodeId, (Time, State)>,
+    /// Since when each witness is silent, while this node hears a majority.
+    silent: SortedMap<NodeId, Time>,
+    /// Since when it hears none, and whether people know.
+    alone: Option<(Time, bool)>,
+}
+
+/// What a witness knows besides.
+pub(super) struct View<'a> {
+    pub(super) coordinator: &'a Coordinator,
+    pub(super) config: &'a Config,
+    pub(super) now: Time,
+}
+
+impl Rotation {
+    pub(in crate::node) fn note_edition(&mut self, edition: Edition, now: Time) {
+        (self.edition, self.since, self.next_look) = (Some(edition), now, now);
+    }
+
+    pub(super) fn note_state(&mut self, from: NodeId, state: State, now: Time, config: &Config) {
+        let is_gone = |at: Time| now.since(at) > config.heartbeat * SELDOM * 4;
+        if self.states.len() >= config.limits.robots.min(1_024) {
+            self.states
+                .retain(|node, (at, _)| !is_gone(*at) || config.is_witness(*node));
+        }
+        // A node that has lost its folder counts from one again.
+        let is_taken = match self.states.get(&from) {
+            Some((at, known)) => known.stamp <= state.stamp || is_gone(*at),
+            None => self.states.len() < config.limits.robots + config.quorum().all().len(),
+        };
+        if is_taken {
+            self.states.insert(from, (now, state));
+        }
+    }
+
+    /// Takes note of the witnesses that are `silent`. Returns whether people must now be told that there is no majority.
+    pub(super) fn watch(
+        &mut self,
+        silent: &[NodeId],
+        has_majority: bool,
+        now: Time,
+        config: &Config,
+    ) -> bool {
+        // After an outage, each witness has the whole time again.
+        self.silent
+            .retain(|witness, _| has_majority && silent.contains(witness));
+        if has_majority {
+            for witness in silent {
+                self.silent.entry(*witness).or_insert(now);
+            }
+            self.alone = None;
+            return false;
+        }
+        let patience = self.patience(config);
+        let (since, is_told) = self.alone.get_or_insert((now, false));
+        now.since(*since) >= patience && !core::mem::replace(is_told, true)
+    }
+
+    /// The nodes that have not stated that they follow changes, and must before the first one.
+    pub(super) fn unstated(&self, view: &View<'_>) -> Vec<NodeId> {
+        let has_stated = |node: NodeId, boot: u32| {
+            let state = self.states.get(&node);
+            state.is_some_and(|(_, state)| state.stamp.0 >= boot)
+        };
+        let alive = view.coordinator.members().filter(|member| member.is_alive());
+        let robots = alive.map(|member| (member.robot().id().node(), member.boot()));
+        let robots = robots.filter(|(robot, _)| !view.config.is_witness(*robot));
+        let witnesses = view.config.witnesses.iter().map(|witness| (*witness, 0));
+        let nodes = witnesses
+            .chain(robots)
+            .filter(|(node, boot)| !has_stated(*node, *boot));
+        nodes.map(|(node, _)| node).collect()
+    }
+
+    /// The step that is due after the `present` edition.
+    pub(super) fn next_step(&self, present: &Edition, view: &View<'_>) -> Option<Edition> {
+        let (now, patience) = (view.now, self.patience(view.config));
+        let state = |node: NodeId| self.state_of(node, present.number);
+        if present.successors.is_empty() {
+            let is_lost = |node: &&NodeId| {
+                self.silent
+                    .get(*node)
+                    .is_some_and(|at| now.since(*at) >= patience)
+            };
+            let leaves = |node: &&NodeId| state(**node).is_some_and(|state| state.wish == Wish::Leave);
+            // If one leaves while another is silent, too few would be left. So the silent one goes first, and at once.
+            let mut witnesses = present.witnesses.iter();
+            let witness = match self.silent.is_empty() {
+                true => witnesses.find(leaves),
+                false if witnesses.clone().any(|node| leaves(&node)) => self.silent.keys().next(),
+                false => witnesses.find(is_lost),
+            };
+            return present.replacing(*witness?, self.candidate(view)?);
+        }
+        let agrees = |node: NodeId| state(node).is_some_and(|state| state.can_complete);
+        let mut new = present
+            .successors
+            .iter()
+            .filter(|node| !present.witnesses.contains(node));
+        // A successor that never gets ready is made a witness all the same, and is the next one to be replaced.
+        let has_waited = new.all(|node| agrees(*node) && self.is_ready(*node, view))
+            || now.since(self.since) >= patience.max(view.config.lease.guard() * 3);
+        let is_due = (present.quorum().is_majority(agrees) && has_waited) || planted::is(Bug::EarlyHandover);
+        present.completed().filter(|_| is_due)
+    }
+
+    pub(super) fn has_offers(&self, view: &View<'_>) -> bool {
+        self.offers(view).next().is_some()
+    }
+
+    /// The robots that run, and could become witnesses.
+    fn offers<'a>(&'a self, view: &'a View<'_>) -> impl Iterator<Item = (NodeId, &'a State)> {
+        let all = self.states.iter().map(|(node, (_, state))| (*node, state));
+        all.filter(|(node, state)| {
+            let member = view.coordinator.member(node.robot());
+            let is_there = member.is_some_and(|member| {
+                member.boot() == state.stamp.0 && member.is_responsive(view.now, view.config)
+            });
+            let fits = state.wish == Wish::Seat && self.told.is_some_and(|own| own.setup == state.setup);
+            let is_allowed = self.rules.as_ref().is_some_and(|rules| rules.allows(*node));
+            is_there && fits && is_allowed && !view.config.is_witness(*node)
+        })
+    }
+
+    /// The robot that reaches most others, and its restart count. It must have the present edition: then its journal says
+    /// that it has given up any former seat.
+    fn candidate(&self, view: &View<'_>) -> Option<(NodeId, u32)> {
+        let offers = self
+            .offers(view)
+            .filter(|(_, state)| state.edition == view.config.edition);
+        let best = offers.max_by_key(|(node, state)| (state.reach, Reverse(*node)));
+        best.map(|(node, state)| (node, state.stamp.0))
+    }
+
+    fn is_ready(&self, witness: NodeId, view: &View<'_>) -> bool {
+        !view.coordinator.witness().silent(view.now).contains(&witness)
+    }
+
+    fn state_of(&self, node: NodeId, edition: u32) -> Option<&State> {
+        let state = self.states.get(&node).map(|(_, state)| state);
+        state.filter(|state| state.edition == edition)
+    }
+
+    fn patience(&self, config: &Config) -> Duration {
+        self.rules
+            .as_ref()
+            .map_or(Duration::MAX, |rules| rules.patience(config))
+    }
+}

@@ -1,0 +1,115 @@
+//! The editions that nodes have taken, and how much more the fleet can bear.
+
+use std::time::Duration;
+
+use crate::edition::Edition;
+use crate::ids::NodeId;
+use crate::sim::draw::Random;
+use crate::sim::mishap::Trouble;
+use crate::sim::world::Sim;
+use crate::sorted::{SortedMap, SortedSet};
+use crate::store::WriteId;
+use crate::time::Time;
+
+/// Two losses that last are at least this far apart. The successor of the first one may not be known before.
+const APART: Duration = Duration::from_secs(25);
+
+#[derive(Debug, Default)]
+pub(in crate::sim) struct State {
+    pub(super) editions: SortedMap<u32, Edition>,
+    pub(super) storm: Option<Stirring>,
+    /// The promise W1 or C1, if one is broken, and how.
+    pub(in crate::sim) broken: Option<(&'static str, String)>,
+    pub(in crate::sim) covered: Vec<&'static str>,
+}
+
+/// What a storm does to such a fleet.
+#[derive(Debug)]
+pub(super) struct Stirring {
+    pub(super) random: Random,
+    pub(super) calm: Time,
+    /// The latest edition that the storm has had its chance at.
+    pub(super) seen: u32,
+    /// The nodes that are down for good, or will come back without their memory, and when the last of them went.
+    pub(super) lost: SortedSet<usize>,
+    pub(super) last_loss: Option<Time>,
+    /// The latest text of the document.
+    pub(super) text: Vec<u8>,
+    pub(super) write: Option<Write>,
+}
+
+/// A write under way: in which slot, under which restart count, and of which text.
+pub(super) type Write = (usize, u32, WriteId, Vec<u8>);
+
+impl State {
+    pub(in crate::sim) const fn is_stormed(&self) -> bool {
+        self.storm.is_some()
+    }
+}
+
+impl Sim {
+    /// A node has taken `edition`. W1: no two nodes have different witnesses under one number.
+    pub(in crate::sim) fn follow_edition(&mut self, edition: &Edition) {
+        let state = &mut self.succession;
+        if let Some(known) = state.editions.get(&edition.number) {
+            if known.quorum() != edition.quorum() {
+                state.broken = Some(("W1", format!("one node has {known:?}, another {edition:?}")));
+            }
+            return;
+        }
+        if state.editions.keys().all(|number| *number < edition.number) {
+            let was_witness = |node: &NodeId| {
+                self.config.is_witness(*node) || state.editions.values().any(|it| it.names(*node))
+            };
+            let new = edition
+                .successors
+                .iter()
+                .find(|node| !edition.witnesses.contains(node));
+            state.covered.push(match new.map(was_witness) {
+                Some(true) => "succession: a former witness is chosen again",
+                Some(false) => "succession: first step",
+                None => "succession: second step",
+            });
+            self.witnesses = edition
+                .quorum()
+                .all()
+                .iter()
+                .map(|node| self.index[node])
+                .collect();
+        }
+        state.editions.insert(edition.number, edition.clone());
+    }
+
+    /// A node is lost for good, or loses its memory, only while all other witnesses are whole.
+    pub(in crate::sim) fn bearable_in_succession(&mut self, slot: usize, what: Trouble) -> Trouble {
+        let (Trouble::Crash { restart, memory }, Some(storm)) = (what, &mut self.succession.storm) else {
+            return what;
+        };
+        if restart.is_some() && memory {
+            return what;
+        }
+        storm.lost.retain(|lost| !self.slots[*lost].up);
+        let is_whole = |other: usize| {
+            let place = &self.slots[other];
+            let is_gone = storm.lost.contains(&other) || place.body.as_ref().is_some_and(|it| it.is_empty());
+            match self.witnesses.contains(&other) {
+                true => !is_gone && place.node.is_ready(),
+                false => !place.node.lacks_memory(),
+            }
+        };
+        let is_apart = storm.last_loss.is_none_or(|last| self.now.since(last) >= APART);
+        let has_majority_left = self.config.witnesses.len() >= 3;
+        if is_apart
+            && has_majority_left
+            && (0..self.slots.len()).all(|other| other == slot || is_whole(other))
+        {
+            storm.lost.insert(slot);
+            storm.last_loss = Some(self.now);
+            return what;
+        }
+        Trouble::Crash {
+            restart: restart.or(Some(APART)),
+            memory: true,
+        }
+    }
+}

@@ -1,0 +1,10 @@
+//! A fleet of robots without a server.
+
+mod cut_off;
+mod links;
+mod observer;
+mod requests;
+mod rig;
+mod scheme;
+mod storms;
+mod succession;

@@ -1,0 +1,51 @@
+//! Storms in fleets that replace their witnesses. `.ci/release` runs thousands.
+
+use fleet_core::Strategy;
+use fleet_core::planted::{Bug, plant};
+use fleet_core::sim::halts::HaltStorm;
+use fleet_core::sim::movement::FloorStorm;
+use fleet_core::sim::trial::{COVERED_SUCCESSION, Case, Coverage};
+use fleet_core::sim::{Astray, Scale, Storm};
+
+fn scale(seed: u64) -> Scale {
+    Scale {
+        robots: 6,
+        tasks: 10,
+        among_robots: true,
+        strategy: [Strategy::Centralized, Strategy::Distributed, Strategy::Hybrid][seed as usize % 3],
+        ..Scale::SMALL
+    }
+}
+
+fn of_tasks(seed: u64) -> Astray {
+    Astray::replacing_witnesses(Storm::draw(seed, scale(seed)))
+}
+
+#[test]
+fn the_promises_hold_while_witnesses_are_replaced() {
+    let mut coverage = Coverage::default();
+    for seed in 0..12 {
+        let halts = HaltStorm::draw(seed, scale(seed)).replacing_witnesses();
+        let floor = FloorStorm::draw(seed, scale(seed)).replacing_witnesses();
+        for (kind, storm) in [&of_tasks(seed) as &dyn Case, &halts, &floor]
+            .into_iter()
+            .enumerate()
+        {
+            let verdict = storm.run(&mut ());
+            assert_eq!(verdict.violation, None, "seed {seed}, kind {kind}");
+            coverage.add(&verdict.coverage);
+        }
+    }
+    assert!(
+        COVERED_SUCCESSION.iter().all(|name| coverage.of(name) > 0),
+        "{coverage:?}"
+    );
+}
+
+#[test]
+fn a_leader_that_changes_the_set_without_a_vote_is_found_out() {
+    plant(Some(Bug::EditionWithoutVote));
+    let broken = (0..300).find_map(|seed| of_tasks(seed).run(&mut ()).violation);
+    plant(None);
+    assert!(broken.is_some());
+}
