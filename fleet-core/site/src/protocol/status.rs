@@ -103,6 +103,12 @@ pub struct Status {
     /// The halts in force, the oldest first. Over Zenoh, the question must ask for them.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub halts: Vec<HaltRecord>,
+    /// The fleet's present witnesses, if this orchestrator only observes them.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub observes: Vec<String>,
+    /// Those of them that it does not hear. While they are the majority, the status may be out of date.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub misses: Vec<String>,
 }
 
 impl Status {
@@ -139,7 +145,16 @@ impl Status {
             frames: drops.frames,
             latest_from: names::node(drops.latest_from),
         };
+        let observed = |witness| node.is_observer().then(|| names::node(witness));
         Status {
+            observes: node
+                .config()
+                .witnesses
+                .iter()
+                .copied()
+                .filter_map(observed)
+                .collect(),
+            misses: node.silent_witnesses().filter_map(observed).collect(),
             orchestrator: names::node(node.id()),
             boot: node.boot(),
             ready: Some(node.is_ready()),

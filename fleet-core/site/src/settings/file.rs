@@ -3,13 +3,16 @@
 use std::fmt::Display;
 use std::path::{Path, PathBuf};
 
+use fleet_core::CutOff;
 use fleet_core::bandwidth::Bandwidth;
+use fleet_core::orders::Right;
 use fleet_files::text;
 use serde::Deserialize;
 use serde::de::{DeserializeOwned, IgnoredAny};
 
 use super::choices::{Algorithm, Mode, Scheme, Strategy};
 use super::robot::RobotTable;
+use super::succession::SuccessionTable;
 use super::timing::{Assumed, Timing};
 use crate::Wrong;
 use crate::resources::ResourceTable;
@@ -38,6 +41,16 @@ pub struct SettingsFile {
     pub orchestrators: Vec<String>,
     /// The name of this orchestrator: one of `orchestrators`.
     pub orchestrator: Option<String>,
+    /// Whether this orchestrator only follows the fleet, and has no vote. Then it may have any other name.
+    pub observer: bool,
+    /// In place of `orchestrators`, for a fleet without servers: the robots that are its first witnesses.
+    pub witnesses: Vec<String>,
+    /// How a fleet without servers replaces its witnesses.
+    pub succession: SuccessionTable,
+    /// With certificates: what robots may ask of their fleet.
+    pub robots_may: Vec<Right>,
+    /// What a robot does while it hears no majority of the witnesses.
+    pub cut_off: CutOff,
     /// The folder for journals, the audit and waiting reports.
     pub data: Option<PathBuf>,
     /// The keys that encrypt the journals, spools and event logs in the data folder.

@@ -14,6 +14,7 @@ mod choices;
 mod file;
 mod prices;
 mod robot;
+mod succession;
 mod timing;
 
 use std::path::{Path, PathBuf};
@@ -23,11 +24,13 @@ pub use choices::{Algorithm, BodyKind, Mode, Scheme, Strategy};
 pub use file::{LinkTable, SettingsFile, TlsTable};
 use fleet_core::ledger::LeaseTerms;
 use fleet_core::movement::Footprint;
-use fleet_core::{Config, NodeId, Place, Robot, RobotId};
+use fleet_core::orders::{Right, Rights};
+use fleet_core::{Config, CutOff, NodeId, Place, Robot, RobotId, Succession};
 use fleet_files::moment::{self, TimeZone};
 use fleet_maps::SiteMap;
 pub use prices::PricesTable;
 pub use robot::RobotTable;
+pub use succession::SuccessionTable;
 pub use timing::{Assumed, Timing, span};
 
 use crate::resources::{self, ResourceTable};
@@ -49,6 +52,16 @@ pub struct Settings {
     pub config: Config,
     /// Whether the orchestrators are named. A robot that does not know them asks who they are.
     pub names_orchestrators: bool,
+    /// Whether the file names robots as `witnesses`, so that the fleet has no servers.
+    pub is_among_robots: bool,
+    /// Whether this orchestrator only follows the fleet, and has no vote.
+    pub is_observer: bool,
+    /// How the fleet replaces its witnesses, if these are robots. [`succession_rules`](Self::succession_rules) makes the rules.
+    pub succession: SuccessionTable,
+    /// With certificates: what robots may ask of their fleet. [`rights`](Self::rights) makes the rights.
+    pub robots_may: Vec<Right>,
+    /// What a robot does while it hears no majority of the witnesses.
+    pub cut_off: CutOff,
     /// The rounds: tasks that are submitted by a calendar.
     pub rounds: Vec<RoundTable>,
     /// What the columns and words in the site's tables of tasks mean.
@@ -90,6 +103,14 @@ impl Settings {
         Settings::of(SettingsFile::read(path)?)
     }
 
+    /// Reads and checks the TOML text of a settings file.
+    ///
+    /// # Errors
+    /// Names the field that is wrong.
+    pub fn parse(text: &str) -> Result<Self, Wrong> {
+        Settings::of(SettingsFile::parse(text)?)
+    }
+
     /// Checks the content of a settings file, and fills in the defaults.
     ///
     /// # Errors
@@ -104,6 +125,11 @@ impl Settings {
             ));
         }
         file.lists.check()?;
+        file.succession.rules(&config.witnesses, file.tls.is_some())?;
+        if file.cut_off.works && file.tls.is_some() && !file.robots_may.contains(&Right::Submit) {
+            let why = "needs `submit` in robots_may: a group submits what it has done when it is back";
+            return Err(Wrong::new("cut_off.works", why));
+        }
         if file.size == Some(0) {
             return Err(Wrong::new("size", "a fleet has one robot at least"));
         }
@@ -127,7 +153,12 @@ impl Settings {
             derived_leases,
             fleet: file.fleet.unwrap_or(default.fleet),
             size: file.size,
-            names_orchestrators: !file.orchestrators.is_empty(),
+            names_orchestrators: !file.orchestrators.is_empty() || !file.witnesses.is_empty(),
+            is_among_robots: !file.witnesses.is_empty(),
+            is_observer: file.observer,
+            succession: file.succession,
+            robots_may: file.robots_may,
+            cut_off: file.cut_off,
             names_zone: file.zone.is_some(),
             rounds: file.round,
             lists: file.lists,
@@ -153,6 +184,11 @@ impl Settings {
             size: None,
             config,
             names_orchestrators: false,
+            is_among_robots: false,
+            is_observer: false,
+            succession: SuccessionTable::default(),
+            robots_may: Vec::new(),
+            cut_off: CutOff::default(),
             rounds: Vec::new(),
             lists: ListsTable::NONE,
             on_loss_with_load: fleet_core::OnLoss::default(),
@@ -247,20 +283,51 @@ impl Settings {
         Ok(())
     }
 
-    /// Returns this orchestrator's position in `orchestrators`, from 0, and its id.
+    /// Returns how a robot takes part in replacing witnesses. `None` if it does not.
     ///
     /// # Errors
-    /// If it is not named, or not among them.
+    /// Names the field that is wrong.
+    pub fn succession_rules(&self) -> Result<Option<Succession>, Wrong> {
+        self.succession.rules(&self.config.witnesses, self.tls.is_some())
+    }
+
+    /// Returns what a witness lets other nodes ask. With certificates, only the `orchestrators` of the access list may give
+    /// all orders. Without them nobody's name is proven, so every node may.
+    pub fn rights(&self, orchestrators: impl IntoIterator<Item = NodeId>) -> Rights {
+        if self.tls.is_none() {
+            return Rights::all();
+        }
+        let trusting = Rights::default().trusting(orchestrators);
+        self.robots_may.iter().copied().fold(trusting, Rights::with)
+    }
+
+    /// Returns this orchestrator's position in `orchestrators`, from 0, and its id. An observer comes after all of them.
+    ///
+    /// # Errors
+    /// If it is not named, or not among them. For an observer: if it is among them.
     pub fn as_orchestrator(&self) -> Result<(usize, NodeId), Wrong> {
         let name = self.orchestrator.as_deref();
         let name =
             name.ok_or_else(|| Wrong::new("orchestrator", "is missing: give --id, or ORCHESTRATOR_ID"))?;
         let id = NodeId::from_u128(names::id(name).map_err(|error| Wrong::new("orchestrator", error))?);
         let at = self.config.witnesses.iter().position(|witness| *witness == id);
+        if self.is_observer {
+            let taken = || {
+                Wrong::new(
+                    "orchestrator",
+                    format_args!("'{name}' is a witness: give the observer another name"),
+                )
+            };
+            return at.map_or(Ok((self.config.witnesses.len(), id)), |_| Err(taken()));
+        }
+        if self.is_among_robots {
+            let why = "this fleet has robots as its witnesses: give --observer to follow it without a vote";
+            return Err(Wrong::new("orchestrator", why));
+        }
         let known: Vec<String> = self.config.witnesses.iter().map(|id| names::node(*id)).collect();
         let unknown = || {
             format!(
-                "'{name}' is not among the orchestrators, which are {}",
+                "'{name}' is not among the orchestrators, which are {}. To follow them without a vote, give --observer",
                 known.join(", ")
             )
         };
@@ -304,15 +371,15 @@ impl Settings {
 }
 
 fn config(file: &SettingsFile) -> Result<Config, Wrong> {
-    let orchestrators = match file.orchestrators.is_empty() {
-        true => vec!["orchestrator-1".to_owned()],
-        false => file.orchestrators.clone(),
+    let witnesses = match (&file.orchestrators[..], &file.witnesses[..]) {
+        ([], []) => succession::nodes("orchestrators", &["orchestrator-1".to_owned()])?,
+        (servers, []) => succession::nodes("orchestrators", servers)?,
+        ([], robots) => succession::nodes("witnesses", robots)?,
+        _ => {
+            let why = "goes without `orchestrators`: a fleet has servers as its witnesses, or robots";
+            return Err(Wrong::new("witnesses", why));
+        }
     };
-    let mut witnesses = Vec::new();
-    for (k, name) in orchestrators.iter().enumerate() {
-        let id = names::id(name).map_err(|error| Wrong::new(format!("orchestrators[{k}]"), error))?;
-        witnesses.push(NodeId::from_u128(id));
-    }
     let mut config = Config::new(witnesses[0]);
     config.witnesses = witnesses;
     file.timing.apply(file.link.assumed.as_ref(), &mut config)?;
@@ -335,7 +402,49 @@ mod tests {
     use super::*;
 
     fn read(text: &str) -> Result<Settings, Wrong> {
-        SettingsFile::parse(text).and_then(Settings::of)
+        Settings::parse(text)
+    }
+
+    #[test]
+    fn certificates_take_all_rights_from_robots_but_those_that_are_named() {
+        let (open, secure) = ("witnesses = ['a']\n", "witnesses = ['a']\ntls.folder = 'certs'\n");
+        let may = |text: &str| {
+            let rights = read(text).unwrap().rights([]);
+            [Right::Submit, Right::Resume].map(|right| rights.robots_may(right))
+        };
+        assert_eq!((may(open), may(secure)), ([true; 2], [false; 2]));
+        assert_eq!(may(&format!("{secure}robots_may = ['submit']")), [true, false]);
+        let rules = |text: &str| read(text).unwrap().succession_rules().unwrap();
+        let first = read(open).unwrap().config.witnesses;
+        assert_eq!(rules(open), Some(Succession::default()));
+        assert_eq!(rules(secure), Some(Succession::default().among(first)));
+        assert_eq!(rules(&format!("{open}succession.enabled = false")), None);
+    }
+
+    #[test]
+    fn mistakes_about_a_fleet_without_servers_are_named() {
+        for (text, field) in [
+            ("witnesses = ['a']\norchestrators = ['b']", "witnesses"),
+            ("witnesses = ['a', '']", "witnesses[1]"),
+            ("succession.after = -1.0", "succession.after"),
+            ("succession.among = ['']", "succession.among[0]"),
+            ("tls.folder = 'certs'\ncut_off.works = true", "cut_off.works"),
+        ] {
+            assert_eq!(read(text).unwrap_err().field, field);
+        }
+        let orchestrator = |more: &str| {
+            read(&format!("witnesses = ['a']\n{more}"))
+                .unwrap()
+                .as_orchestrator()
+        };
+        assert!(
+            orchestrator("orchestrator = 'b'")
+                .unwrap_err()
+                .message
+                .contains("--observer")
+        );
+        assert!(orchestrator("orchestrator = 'a'\nobserver = true").is_err());
+        assert_eq!(orchestrator("orchestrator = 'b'\nobserver = true").unwrap().0, 1);
     }
 
     #[test]
