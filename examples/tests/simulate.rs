@@ -1,5 +1,6 @@
 //! The program itself: what it prints and writes, what it refuses, and that it gives the same run again.
 
+mod alone;
 mod energy;
 mod events;
 mod figures;

@@ -1,5 +1,6 @@
 //! The scenario file, as `docs/src/scenario-file.md` describes it.
 
+mod autonomy;
 mod bodies;
 mod deployment;
 mod document;

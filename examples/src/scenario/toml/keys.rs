@@ -24,6 +24,10 @@ pub(super) struct File {
     pub(super) pool: Option<usize>,
     pub(super) pattern: Option<Pattern>,
     pub(super) servers: Option<usize>,
+    #[serde(default)]
+    pub(super) succession: fleet_site::settings::SuccessionTable,
+    #[serde(default)]
+    pub(super) cut_off: fleet_core::CutOff,
     pub(super) strategy: Option<String>,
     pub(super) algorithm: Option<String>,
     /// As the first build called `algorithm`.
@@ -187,6 +191,8 @@ pub(super) struct NetworkKeys {
     #[serde(default)]
     pub(super) reorder: f64,
     pub(super) uplink: Option<LinkKeys>,
+    pub(super) bit_rate: Option<f64>,
+    pub(super) queue: Option<usize>,
 }
 
 /// What a link is like.

@@ -5,6 +5,7 @@ use fleet_core::settings::Values;
 use fleet_core::sim::updates::{UpdateSetup, Updates};
 use fleet_core::sim::{Blocker, BodyModel, Sim};
 
+use super::autonomy::Autonomy;
 use super::document::Document;
 use super::keys::File;
 use super::names::Names;
@@ -16,6 +17,7 @@ use crate::scenario::{OwnBody, Regions, Scenario, Site, Traffic, Wrong};
 
 #[derive(Clone, Default)]
 pub(crate) struct Operations {
+    autonomy: Autonomy,
     changes: Vec<(Origin, Change)>,
     rollout: Option<UpdateSetup>,
     rescue: Option<std::time::Duration>,
@@ -65,6 +67,7 @@ impl Operations {
             vehicles.check(&file, scenario, site).map(|()| vehicles)
         });
         let vehicles = vehicles.transpose().map_err(|wrong| document.wrong(wrong))?;
+        let autonomy = Autonomy::read(&file, &names, &document).map_err(|wrong| document.wrong(wrong))?;
         let mut changes = Vec::new();
         for (k, table) in file.settings.into_iter().enumerate() {
             let key = format!("settings[{k}]");
@@ -89,6 +92,7 @@ impl Operations {
             blockers: blockers.map_err(|wrong| document.wrong(wrong))?,
             last_blocker: bodies::last_change(&file.pallet, &file.person),
             own_bodies: robots::bodies(&file.robots, &sizes).map_err(|wrong| document.wrong(wrong))?,
+            autonomy,
             vehicles,
             changes,
             rollout,
@@ -109,6 +113,7 @@ impl Operations {
 
     /// Puts the bodies and the changes of the settings into `sim`, and returns the rollout, which must then drive `sim`.
     pub(crate) fn start(self, scenario: &Scenario, sim: &mut Sim) -> Result<Option<Updates>, ReadError> {
+        self.autonomy.start(scenario, sim)?;
         if let Some(vehicles) = &self.vehicles {
             vehicles.start(scenario, sim)?;
         }
