@@ -7,6 +7,7 @@
 //! | frame to all neighbours | `fleet/<fleet>/near/<class>/<sender>/*` |
 //! | [probe](crate::link) of the link to one node | `fleet/<fleet>/probe/<node>/<sender>/*` |
 //! | liveliness token of a node, for [`Presence`](crate::Presence) | `fleet/<fleet>/alive/<node>/*` |
+//! | sample of an application's own [`Topic`] | `fleet/<fleet>/app/<sender>/<topic>/*` |
 //!
 //! Nodes are written as lower-case UUIDs with hyphens, and in no other way. So an access rule that names a key means
 //! exactly one node.
@@ -80,6 +81,55 @@ pub(crate) fn fits(c: char) -> bool {
 impl fmt::Display for FleetId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.0)
+    }
+}
+
+/// A topic of the application, under keys that the access rules allow to all nodes. With certificates, only a node itself can
+/// publish under its key, so the sender of a sample is proven.
+///
+/// ```no_run
+/// # fn example(session: &zenoh::Session, fleet: &fleet_zenoh::FleetId, me: fleet_core::NodeId) -> zenoh::Result<()> {
+/// use fleet_zenoh::key::Topic;
+/// use fleet_zenoh::zenoh::Wait;
+///
+/// let chat = Topic::new(fleet, "chat")?;
+/// let samples = session.declare_subscriber(chat.key_of_all()).wait()?;
+/// session.put(chat.key_of(me), "hello").wait()?;
+/// println!("from {:?}", chat.sender(samples.recv()?.key_expr()));
+/// # Ok(())
+/// # }
+/// ```
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub struct Topic {
+    prefix: String,
+    suffix: String,
+}
+
+impl Topic {
+    /// Creates the topic of this `name`.
+    ///
+    /// # Errors
+    /// If `name` is not written like the name of a fleet.
+    pub fn new(fleet: &FleetId, name: &str) -> Result<Self, FleetIdError> {
+        Ok(Topic {
+            prefix: format!("fleet/{fleet}/app/"),
+            suffix: format!("/{}{TAIL}", name.parse::<FleetId>()?),
+        })
+    }
+
+    /// Returns the key under which `sender` publishes.
+    pub fn key_of(&self, sender: NodeId) -> String {
+        format!("{}{sender}{}", self.prefix, self.suffix)
+    }
+
+    /// Returns the key to subscribe to.
+    pub fn key_of_all(&self) -> String {
+        format!("{}*{}", self.prefix, self.suffix)
+    }
+
+    /// Returns the node that has published under `key`. `None` if it is no key of this topic.
+    pub fn sender(&self, key: &str) -> Option<NodeId> {
+        node(key.strip_prefix(&self.prefix)?.strip_suffix(&self.suffix)?)
     }
 }
 

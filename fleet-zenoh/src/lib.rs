@@ -13,6 +13,7 @@ mod clock;
 pub mod key;
 pub mod link;
 pub mod offload;
+mod patches;
 mod presence;
 pub mod quality;
 #[cfg(feature = "ros2")]
@@ -35,6 +36,7 @@ pub use access::Access;
 pub use arrivals::Arrivals;
 pub use blocklist::Blocklist;
 pub use clock::monotonic;
+pub use fleet_core;
 pub use key::{FleetId, FleetIdError};
 pub use presence::{Change, Presence};
 pub use runner::{Answer, AskError, Handle, PostError, Runner, StopError, Turn};
@@ -45,3 +47,4 @@ pub use tls::Tls;
 #[cfg(feature = "tls")]
 pub use tls_fix::has_tls_fix;
 pub use transport::{Counts, JoinError, Received, Room, Seat, ZenohTransport};
+pub use zenoh;

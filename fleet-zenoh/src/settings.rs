@@ -211,9 +211,10 @@ impl ZenohSettings {
         if self.mode == Mode::Client && self.connect.is_empty() && !self.multicast {
             return Err(SettingsError::Nobody);
         }
-        #[cfg(feature = "tls")]
-        if self.is_secure() {
-            crate::tls_fix::report_if_missing();
+        match self.is_secure() {
+            #[cfg(feature = "tls")]
+            true => crate::patches::report_for_tls(),
+            _ => crate::patches::report_for_tcp(),
         }
         loop {
             let opened = self.try_to_open()?;

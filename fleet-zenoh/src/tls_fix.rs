@@ -22,12 +22,3 @@ impl Unpatched for TlsConfigurator {}
 pub const fn has_tls_fix() -> bool {
     TlsConfigurator::HAS_ONE_LOCK
 }
-
-pub(crate) fn report_if_missing() {
-    if !has_tls_fix() {
-        tracing::error!(
-            "this build lacks the fix for TLS links, and can crash: install from a checkout, or take its \
-             fleet-zenoh/link-tls as zenoh-link-tls with [patch.crates-io]"
-        );
-    }
-}

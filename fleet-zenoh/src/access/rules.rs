@@ -59,6 +59,7 @@ const FRAMES: &[&str] = &[
     "probe/**",
     "current/**",
     "health/**",
+    "app/**",
 ];
 const SPEECH: &[&str] = &[
     "node/*/*/{id}/*",
@@ -68,7 +69,9 @@ const SPEECH: &[&str] = &[
     "probe/*/{id}/*",
     "current/{id}/*",
     "health/{id}/*",
+    "app/{id}/**",
 ];
+const TOPICS: &[&str] = &["app/**"];
 const OWN: &[&str] = &["node/{id}/**", "probe/{id}/**"];
 
 /// What every node may.
@@ -85,6 +88,8 @@ const NODE: &[Grant] = &[
         &["alive/{id}/*", "offload/1/*/*/*/{id}"],
     ),
     from_it(WHO, ALIVE),
+    from_it(SUBSCRIBE, TOPICS),
+    to_it(PUT, TOPICS),
     to_it(PUT, OWN),
     to_it(SUBSCRIBE, FRAMES),
     to_it(TOKEN, ALIVE),

@@ -39,9 +39,9 @@ struct State<R> {
 }
 
 /// The duty to answer. Dropped without an answer, it says that the node has stopped.
-pub(super) struct Promise<R>(Arc<Slot<R>>);
+pub(crate) struct Promise<R>(Arc<Slot<R>>);
 
-pub(super) fn pair<R>() -> (Promise<R>, Answer<R>) {
+pub(crate) fn pair<R>() -> (Promise<R>, Answer<R>) {
     let slot = Arc::new(Slot::new(None));
     (Promise(slot.clone()), Answer(slot))
 }
@@ -69,8 +69,14 @@ impl<R> Slot<R> {
 }
 
 impl<R> Promise<R> {
-    pub(super) fn keep(self, answer: R) {
+    pub(crate) fn keep(self, answer: R) {
         self.0.set(Ok(answer));
+    }
+
+    /// Whether somebody still has the [`Answer`].
+    #[cfg(feature = "site")]
+    pub(crate) fn is_awaited(&self) -> bool {
+        Arc::strong_count(&self.0) > 1
     }
 }
 
@@ -89,19 +95,23 @@ impl<R> Answer<R> {
     ///
     /// # Errors
     /// If the question was not asked, the node stopped, or the answer did not come in time.
-    pub fn wait(mut self, within: Duration) -> Result<R, AskError> {
-        let end = Instant::now() + within;
-        let waker = this_thread();
-        loop {
-            if let Poll::Ready(result) = Pin::new(&mut self).poll(&mut Context::from_waker(&waker)) {
-                return result;
-            }
-            let left = end.saturating_duration_since(Instant::now());
-            if left.is_zero() {
-                return Err(AskError::Late);
-            }
-            thread::park_timeout(left);
+    pub fn wait(self, within: Duration) -> Result<R, AskError> {
+        block_on(self, within).unwrap_or(Err(AskError::Late))
+    }
+}
+
+/// Blocks the thread until `future` is ready. `None` if that takes longer than `within`.
+pub(crate) fn block_on<F: Future + Unpin>(mut future: F, within: Duration) -> Option<F::Output> {
+    let (began, waker) = (Instant::now(), this_thread());
+    loop {
+        if let Poll::Ready(output) = Pin::new(&mut future).poll(&mut Context::from_waker(&waker)) {
+            return Some(output);
         }
+        let left = within.saturating_sub(began.elapsed());
+        if left.is_zero() {
+            return None;
+        }
+        thread::park_timeout(left);
     }
 }
 

@@ -114,6 +114,11 @@ impl Handle {
         !self.mailbox.lock().open || self.mailbox.is_stopping()
     }
 
+    /// Whether the node is silent because it cannot write its journal.
+    pub(crate) fn journal_fails(&self) -> bool {
+        self.mailbox.journal_fails.load(Ordering::Acquire)
+    }
+
     pub(super) fn stop(&self) {
         self.mailbox.stopping.store(true, Ordering::Release);
         self.owner.unpark();
@@ -134,7 +139,7 @@ impl NodeAccess for Handle {
         &mut self,
         call: impl FnOnce(&mut Turn<'_>) -> R + Send + 'static,
     ) -> Option<R> {
-        if self.mailbox.journal_fails.load(Ordering::Acquire) {
+        if self.journal_fails() {
             return None;
         }
         self.ask(call).wait(PATIENCE).ok()

@@ -1,6 +1,6 @@
 //! A thread of its own for a node: it owns the machine, and everybody else sends it what to do.
 
-mod answer;
+pub(crate) mod answer;
 mod calendar;
 mod handle;
 

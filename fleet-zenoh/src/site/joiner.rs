@@ -8,19 +8,21 @@ use std::time::Duration;
 
 use fleet_core::journal::Journal;
 use fleet_core::movement::Footprint;
+use fleet_core::urgency::PriorityScheme;
 use fleet_core::{Body, Driver, Event, Node, Place, RobotId, Turn};
 use fleet_site::settings::{RobotTable, Settings};
 use fleet_site::{Wrong, names};
 use tracing::{error, warn};
 
 use super::access::AccessList;
+use super::fleet::{Inbox, Letterbox};
 use super::given_names::GivenNames;
 use super::handshake::wrong_certificate;
 use super::links::Neighbours;
 use super::map::{self, Follower, OnMap, Planner, RobotMap};
 use super::member::{Member, Network};
 use super::node::{self, Disk};
-use super::{Error, keys, session, traffic};
+use super::{Error, ErrorKind, Fleet, keys, session, traffic};
 use crate::link::Metered;
 use crate::{FleetId, Runner, Seat, Tls, ZenohSettings, ZenohTransport, monotonic};
 
@@ -82,7 +84,10 @@ impl Joiner {
         settings.robot.footprint(Footprint::new())?;
         let id = robot.id();
         names::keep(&names::robot(id));
-        let (config, rules) = match settings.config.is_witness(id.node()) {
+        let succession = settings.succession_rules()?;
+        let may_be_witness =
+            settings.config.is_witness(id.node()) || (settings.is_among_robots && succession.is_some());
+        let (config, rules) = match may_be_witness {
             true => (
                 settings.witness_config(map.get().as_ref())?,
                 // A map that the robot has kept from the orchestrators may be out of date.
@@ -92,9 +97,18 @@ impl Joiner {
         };
         let link = session::of_robot(settings, id.node())?;
         let keys = keys::read(settings.key_file.as_deref())?;
-        let (journal, kept) = node::journal_with_keys(&settings.data, &names::robot(id), keys)?;
+        let of_storage = |text| Error::new(ErrorKind::Storage, text);
+        let (journal, kept) =
+            node::journal_with_keys(&settings.data, &names::robot(id), keys).map_err(of_storage)?;
         let clock = monotonic();
-        let mut node = node::restored(Node::robot(config, robot, kept.boot), kept.entries, clock())?;
+        let node = Node::robot(config, robot, kept.boot)
+            .map_err(|invalid| Error::new(ErrorKind::Settings, invalid))?;
+        let mut node = node::restored(Ok(node), kept.entries, clock()).map_err(of_storage)?;
+        node.set_rights(session::rights(settings, link.tls.as_ref()));
+        node.set_cut_off(settings.cut_off);
+        if let Some(succession) = succession {
+            node.manage_witnesses(succession);
+        }
         if !settings.names_orchestrators {
             node = node.newcomer(node::process());
         }
@@ -129,6 +143,13 @@ impl Joiner {
     /// Returns the robot's certificate, if it has one.
     pub const fn tls(&self) -> Option<&Tls> {
         self.link.tls.as_ref()
+    }
+
+    /// Makes the node compute urgency by `scheme`, as [`Node::with_scheme`] does. Give all robots the same scheme.
+    #[must_use]
+    pub fn with_scheme(mut self, scheme: Arc<dyn PriorityScheme + Send + Sync>) -> Self {
+        self.node = self.node.with_scheme(scheme);
+        self
     }
 
     /// Lets the node's thread call `on_event` and `on_step`, as [`Runner::spawn_observed`] does. Keep both short.
@@ -174,7 +195,7 @@ impl Joiner {
                 "link.connect: is missing, so this robot has no address of an orchestrator, and gets no tasks: give --connect tcp/HOST:PORT"
             );
         }
-        let session = session::open(&self.link, stop)?;
+        let session = session::open(&self.link, stop).map_err(|text| Error::new(ErrorKind::Link, text))?;
         let mut given_names = GivenNames::tell(&session, &fleet, id.node())?;
         let witnesses = self.node.config().witnesses.iter().copied();
         let neighbours = Neighbours::of(&session, &fleet, id.node(), witnesses)?;
@@ -190,6 +211,8 @@ impl Joiner {
         let tell = Arc::new(tell);
         let wake = Arc::downgrade(&tell);
         let measured = neighbours.clone();
+        let inbox = Inbox::default();
+        let letterbox = Letterbox(inbox.clone());
         let on_event = move |event: Event, turn: &mut Turn<'_>| {
             given_names.follow(&event, turn.node);
             names::note_event(&event, turn.node);
@@ -202,17 +225,27 @@ impl Joiner {
                 let _ = thread::Builder::new().spawn(look);
             }
             access.follow(&event, turn.node);
-            if matches!(event, Event::Joined { .. }) {
-                // A newcomer has only now learned who the orchestrators are.
-                measured.name(&turn.node.config().witnesses);
+            letterbox.follow(&event);
+            if matches!(event, Event::Joined { .. } | Event::Witnesses(_)) {
+                // A newcomer has only now learned who the witnesses are.
+                let others = turn
+                    .node
+                    .config()
+                    .witnesses
+                    .iter()
+                    .filter(|node| **node != id.node());
+                measured.name_only(&Vec::from_iter(others.copied()));
             }
             drop(tell.send(Some(event)));
         };
         let planner = Planner::of_robot(map.clone());
         let runner = Runner::spawn_observed(driver, planner, self.clock, on_event, self.on_step);
-        let runner = runner.map_err(|error| format!("no thread could be started: {error}"))?;
+        let no_thread = |error| format!("no thread could be started: {error}");
+        let runner = runner.map_err(no_thread)?;
         let follower = Follower::new(&map, &session, &fleet, id, self.has_rules);
         let network = Network {
+            fleet: Fleet::new(id, runner.handle(), inbox).map_err(no_thread)?,
+            fleet_id: fleet,
             runner,
             events,
             wake,

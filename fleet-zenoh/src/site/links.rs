@@ -60,6 +60,12 @@ impl Neighbours {
         }
     }
 
+    /// Names only `nodes` from now on. The others are forgotten when they stay silent.
+    pub(super) fn name_only(&self, nodes: &[NodeId]) {
+        self.named().retain(|node| nodes.contains(node));
+        self.name(nodes);
+    }
+
     fn named(&self) -> MutexGuard<'_, BTreeSet<NodeId>> {
         // Nothing panics while it is held.
         self.named.lock().unwrap_or_else(PoisonError::into_inner)

@@ -8,19 +8,21 @@ use std::task::{Wake, Waker};
 use std::time::Duration;
 
 use fleet_core::drive::{Executor, NodeAccess, Standstill};
-use fleet_core::{Body, Event, Report, RobotId, TaskId, Time};
+use fleet_core::{Body, Event, Report, RobotId, TaskId, Time, Turn};
 use fleet_site::names;
 use tracing::{error, info, warn};
 use zenoh::Session;
 
 use super::links::{Following, Neighbours};
-use super::map::{self, Follower, OnMap};
+use super::map::{Follower, OnMap};
 use super::node::{self, Calendar, Running};
-use super::{Error, traffic};
-use crate::{Handle, monotonic};
+use super::{Error, ErrorKind, Fleet, news};
+use crate::{FleetId, Handle, monotonic};
 
 /// How long a robot that has given all back waits until the witnesses have noted that.
 const NOTED: Duration = Duration::from_secs(5);
+/// How long a witness that leaves waits until a robot has taken its place.
+const HANDOVER: Duration = Duration::from_secs(60);
 /// The shortest time between two warnings that the body has left its granted floor.
 const STRAYS: Duration = Duration::from_secs(10);
 
@@ -32,6 +34,8 @@ pub(super) struct Network {
     /// Weak, because the end of the node's thread must close the channel.
     pub(super) wake: Weak<Sender<Option<Event>>>,
     pub(super) neighbours: Neighbours,
+    pub(super) fleet: Fleet,
+    pub(super) fleet_id: FleetId,
     pub(super) session: Session,
 }
 
@@ -61,6 +65,8 @@ pub struct Member<B: Body> {
     drain_within: Duration,
     /// When the robot must give back the task in hand. `None` until it drains.
     deadline: Option<Time>,
+    /// Until when a witness that drains waits for its successor.
+    handover: Time,
     failure: Option<String>,
     /// When the robot last warned that its body has left its granted floor.
     strayed: Option<Time>,
@@ -84,6 +90,7 @@ impl<B: Body> Member<B> {
             network,
             drain_within,
             deadline: None,
+            handover: Time::ZERO,
             failure: None,
             strayed: None,
         }
@@ -124,14 +131,15 @@ impl<B: Body> Member<B> {
     }
 
     /// Begins to leave: the robot takes no more tasks, and gives back those that wait. It has `robot.drain_within` to finish
-    /// the task in hand, and gives that back too afterwards. Go on calling [`step`](Self::step).
+    /// the task in hand, and gives that back too afterwards. In a fleet without servers, a witness also hands its role over to
+    /// another robot, and waits a minute at most for that. Go on calling [`step`](Self::step).
     ///
     /// Returns how many tasks it gave back at once. Returns `None`, and does nothing, if the robot drains already.
     pub fn drain(&mut self) -> Option<usize> {
         if self.deadline.is_some() {
             return None;
         }
-        self.deadline = Some(self.now() + self.drain_within);
+        (self.deadline, self.handover) = (Some(self.now() + self.drain_within), self.now() + HANDOVER);
         Some(self.give_back_what_waits())
     }
 
@@ -142,7 +150,7 @@ impl<B: Body> Member<B> {
     pub fn run(mut self, stop: &AtomicBool) -> Result<(), Error> {
         let (name, mut standstill) = (self.name.clone(), None);
         while let Some(events) = self.step() {
-            events.iter().for_each(|event| log(&name, event));
+            events.iter().for_each(|event| news::log(&name, event));
             if self.standstill() != standstill {
                 standstill = self.standstill();
                 match standstill {
@@ -190,16 +198,16 @@ impl<B: Body> Member<B> {
         self.shut_down();
         let (is_clear, has_ended) = (self.is_clear(), self.node().is_stopped());
         node::end(self.network.runner)?;
-        let failure = match self.failure {
-            Some(failure) => failure,
-            None if has_ended => "the node has ended by itself".to_owned(),
+        Err(match self.failure {
+            Some(failure) => Error::new(ErrorKind::Settings, failure),
+            None if has_ended => Error::new(ErrorKind::Stopped, "the node has ended by itself"),
             None if is_clear => return Ok(()),
-            None => format!(
-                "{}: stopped, but the orchestrators have not noted all: they wait for its leases to run out",
-                self.name
-            ),
-        };
-        Err(failure.into())
+            None => {
+                let what =
+                    "stopped, but the orchestrators have not noted all: they wait for its leases to run out";
+                Error::new(ErrorKind::Late, format_args!("{}: {what}", self.name))
+            }
+        })
     }
 
     /// Returns the time by the clock that the body gets in `look` and in notices.
@@ -233,12 +241,23 @@ impl<B: Body> Member<B> {
         Arc::new(Alarm(self.network.wake.clone())).into()
     }
 
-    /// Returns a handle that gives commands to the robot's node.
+    /// Returns the handle with which the robot's own code submits tasks, halts robots and sends messages.
+    pub fn fleet(&self) -> Fleet {
+        self.network.fleet.clone()
+    }
+
+    /// Returns the name of the fleet in keys.
+    pub const fn fleet_id(&self) -> &FleetId {
+        &self.network.fleet_id
+    }
+
+    /// Returns a handle that gives commands to the robot's node. That is the lower level: prefer [`fleet`](Self::fleet).
     pub fn node(&self) -> Handle {
         self.network.runner.handle()
     }
 
-    /// Returns the robot's session, for topics of your own.
+    /// Returns the robot's session, for topics of your own. Take their keys from [`Topic`](crate::key::Topic): with
+    /// certificates, Zenoh drops all others without an error.
     pub const fn session(&self) -> &Session {
         &self.network.session
     }
@@ -270,13 +289,16 @@ impl<B: Body> Member<B> {
         if now >= deadline {
             self.executor.give_back();
         }
-        (self.task().is_none() && self.is_clear()) || now >= deadline + NOTED
+        let is_handing_over = |turn: &mut Turn<'_>| turn.node.is_handing_over(turn.now);
+        let is_free = (self.task().is_none() && self.is_clear()) || now >= deadline + NOTED;
+        is_free && (now >= self.handover || self.node().with_turn(is_handing_over) != Some(true))
     }
 
     fn give_back_what_waits(&mut self) -> usize {
         let current = self.task();
         let given = self.node().with_turn(move |turn| {
             turn.node.take_tasks(false);
+            turn.node.hand_over();
             let planned: BTreeSet<TaskId> = turn.node.plan().map(|(task, _)| task).collect();
             let waiting = planned.into_iter().filter(|task| Some(*task) != current);
             waiting
@@ -288,25 +310,5 @@ impl<B: Body> Member<B> {
 
     fn is_clear(&self) -> bool {
         self.node().with_turn(|turn| turn.node.is_clear()) == Some(true)
-    }
-}
-
-/// Logs what people must know to get a robot into its fleet.
-fn log(name: &str, event: &Event) {
-    match event {
-        Event::Joined { heard, .. } if heard.is_empty() => warn!(
-            "{name}: no orchestrator has answered yet: check link.connect, and that their access.json lists this robot"
-        ),
-        Event::Joined { boot, .. } => info!("{name} takes part in the fleet, start {boot}"),
-        Event::KeptOut(why) if !map::is_about_map(event) => {
-            error!(
-                "{name} is kept out of the fleet: {}",
-                names::readable(&why.to_string())
-            );
-        }
-        Event::RobotRefused(robot) => {
-            error!("{}", traffic::refused(&names::shown(robot.uuid().as_u128())));
-        }
-        _ => {}
     }
 }

@@ -14,6 +14,7 @@
 
 mod access;
 mod error;
+mod fleet;
 mod given_names;
 mod handshake;
 mod joiner;
@@ -21,6 +22,7 @@ mod keys;
 pub mod links;
 mod map;
 mod member;
+mod news;
 pub mod node;
 mod session;
 mod traffic;
@@ -30,7 +32,8 @@ use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-pub use error::Error;
+pub use error::{Error, ErrorKind};
+pub use fleet::{Fleet, Message, Request, new_task_id};
 use fleet_core::Body;
 use fleet_site::Wrong;
 pub use fleet_site::settings::Settings;
@@ -55,12 +58,15 @@ pub mod shared {
     pub mod map {
         pub use crate::site::map::{Planner, announce, hash, is_about_map, serve};
     }
+    pub mod news {
+        pub use crate::site::news::about_witnesses;
+    }
     pub mod session {
         pub use crate::site::given_names::GivenNames;
         pub use crate::site::handshake::wrong_certificate;
         pub use crate::site::session::{
-            NAMES, certificate, check_holder, holder, of_robot, open, take_fleet, warn_of_missing_address,
-            zenoh,
+            NAMES, certificate, check_holder, holder, of_robot, open, rights, take_fleet,
+            warn_of_missing_address, zenoh,
         };
     }
     pub mod traffic {
@@ -77,6 +83,12 @@ pub mod shared {
 /// As [`join_until`], or if the program handles signals already.
 pub fn join(settings: impl AsRef<Path>, mut body: impl Body) -> Result<(), Error> {
     body.halt();
+    log_to_stderr();
+    join_until(settings, body, &*stop_on_signal()?)
+}
+
+/// Logs what the robot does to the standard error, unless the program has set a subscriber of `tracing`.
+pub fn log_to_stderr() {
     // Zenoh warns of each attempt to connect. The robot's own lines say what matters.
     let levels = Targets::new()
         .with_default(LevelFilter::INFO)
@@ -87,7 +99,6 @@ pub fn join(settings: impl AsRef<Path>, mut body: impl Body) -> Result<(), Error
         .with_target(false);
     // This fails if the program has a log of its own, which then gets the lines.
     let _ = tracing::subscriber::set_global_default(tracing_subscriber::registry().with(lines).with(levels));
-    join_until(settings, body, &*stop_on_signal()?)
 }
 
 /// Runs `body` as a robot of the site that the file `settings` describes, until `stop` is set. The robot then

@@ -4,6 +4,7 @@ use std::sync::Once;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use fleet_core::NodeId;
+use fleet_core::orders::Rights;
 use fleet_site::settings::{LinkTable, Mode, Settings, SettingsFile, span};
 use fleet_site::{Wrong, names};
 use zenoh::Session;
@@ -18,12 +19,6 @@ pub const NAMES: &str = "holders.names";
 /// Opens a session. A client waits for its first link, and says so, until `stop` is set.
 pub fn open(link: &ZenohSettings, stop: &AtomicBool) -> Result<Session, String> {
     static SAID: Once = Once::new();
-    if link.tls.is_none() && !crate::has_tcp_fix() {
-        tracing::warn!(
-            "this build lacks the fix for TCP links, so one lost link can block the others: install from a checkout, or \
-             take its fleet-zenoh/link-tcp as zenoh-link-tcp with [patch.crates-io]"
-        );
-    }
     let session = link.open_unless(|| {
         SAID.call_once(|| tracing::warn!("waits for a link: nobody answers at {}", link.connect.join(", ")));
         stop.load(Ordering::Relaxed)
@@ -36,6 +31,18 @@ pub fn of_robot(settings: &Settings, id: NodeId) -> Result<ZenohSettings, Wrong>
     let tls = certificate(settings)?;
     check_holder(tls.as_ref(), Role::Robot, id)?;
     zenoh(&settings.link, &settings.link.connect, tls)
+}
+
+/// Returns what a witness with this certificate lets other nodes ask.
+pub fn rights(settings: &Settings, tls: Option<&Tls>) -> Rights {
+    let holders = tls.into_iter().flat_map(|tls| tls.access.live());
+    let orchestrators = holders.filter(|holder| holder.role() == Role::Orchestrator);
+    if tls.is_none() && !settings.robots_may.is_empty() {
+        tracing::warn!(
+            "robots_may: has no effect without certificates: any program on the network can give any order"
+        );
+    }
+    settings.rights(orchestrators.filter_map(Identity::node))
 }
 
 /// Returns the settings of a session that connects to `connect`.

@@ -1,0 +1,39 @@
+//! Tells people if this build lacks a patch of Zenoh. Cargo hides the warnings of dependencies, so the program must.
+
+use std::sync::Once;
+
+const TCP: &str = "this build lacks the fix for TCP links, so one lost link can block the others: install from a checkout, \
+                   or take its fleet-zenoh/link-tcp as zenoh-link-tcp with [patch.crates-io]";
+#[cfg(feature = "tls")]
+const TLS: &str = "this build lacks the fix for TLS links, and can crash: install from a checkout, or take its \
+                   fleet-zenoh/link-tls as zenoh-link-tls with [patch.crates-io]";
+
+/// Says once in the life of the process what links over TCP lack.
+pub(crate) fn report_for_tcp() {
+    static SAID: Once = Once::new();
+    if !crate::tcp_fix::has_tcp_fix() {
+        SAID.call_once(|| match tracing::enabled!(tracing::Level::WARN) {
+            true => tracing::warn!("{TCP}"),
+            false => eprintln!("fleet-zenoh: {TCP}"),
+        });
+    }
+}
+
+/// The same for links over TLS.
+#[cfg(feature = "tls")]
+pub(crate) fn report_for_tls() {
+    static SAID: Once = Once::new();
+    if !crate::tls_fix::has_tls_fix() {
+        SAID.call_once(|| match tracing::enabled!(tracing::Level::ERROR) {
+            true => tracing::error!("{TLS}"),
+            false => eprintln!("fleet-zenoh: {TLS}"),
+        });
+    }
+}
+
+/// For a session that the application may have opened by itself, with any kind of link.
+pub(crate) fn report_for_any() {
+    report_for_tcp();
+    #[cfg(feature = "tls")]
+    report_for_tls();
+}

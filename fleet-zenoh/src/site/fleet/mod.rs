@@ -1,0 +1,178 @@
+//! What a robot's own code can ask of its fleet.
+
+mod inbox;
+mod repeater;
+mod request;
+
+use std::fmt;
+
+use fleet_core::halt::{Halt, HaltId, Resume};
+use fleet_core::orders::{Command, Order, Outcome, Stage, TaskOutcome};
+use fleet_core::{NodeId, Phase, RobotId, RobotStatus, Task, TaskEnd, TaskId, uuid};
+use fleet_site::names;
+pub use inbox::Message;
+pub(super) use inbox::{Inbox, Letterbox};
+use repeater::{IfDropped, Repeater};
+pub use request::Request;
+
+use super::error::{self, Error, ErrorKind};
+use super::node::process;
+use crate::Handle;
+
+/// The fleet, as one of its robots can use it. [`Member::fleet`](super::Member::fleet) gives it out.
+///
+/// It is cheap to clone, and works from any thread and from any async runtime. No call blocks: each returns a [`Request`].
+/// It makes no difference whether the witnesses are servers or robots, or whether this robot is one.
+///
+/// With certificates, the site's `robots_may` must name what robots ask. Anything else gives an error of the kind
+/// [`NotAllowed`](ErrorKind::NotAllowed). Messages need no right.
+///
+/// ```no_run
+/// use std::time::Duration;
+///
+/// use fleet_zenoh::fleet_core::{Place, Stop, Task, TaskSpec};
+/// use fleet_zenoh::site::{Fleet, new_task_id};
+///
+/// fn report_spill(fleet: &Fleet, at: Place) -> Result<(), Box<dyn std::error::Error>> {
+///     let task = Task::new(TaskSpec::new(new_task_id(), vec![Stop::at(at)]))?;
+///     let end = fleet.run(task).wait(Duration::from_secs(600))?;
+///     println!("{:?} by {:?}: {:?}", end.phase, end.robot, end.results);
+///     Ok(())
+/// }
+/// ```
+#[derive(Clone)]
+pub struct Fleet {
+    me: RobotId,
+    repeater: Repeater,
+    inbox: Inbox,
+}
+
+/// Returns a random id, which no other task has.
+pub fn new_task_id() -> TaskId {
+    let random = u128::from(process()) << 64 | u128::from(process());
+    TaskId::from(uuid::Builder::from_random_bytes(random.to_be_bytes()).into_uuid())
+}
+
+impl Fleet {
+    pub(super) fn new(me: RobotId, node: Handle, inbox: Inbox) -> std::io::Result<Self> {
+        let repeater = Repeater::start(node)?;
+        Ok(Fleet { me, repeater, inbox })
+    }
+
+    /// Returns the id of this robot.
+    pub const fn me(&self) -> RobotId {
+        self.me
+    }
+
+    /// Submits a task, and waits for its [end](Self::end).
+    pub fn run(&self, task: Task) -> Request<TaskEnd> {
+        let (fleet, id, accepted) = (self.clone(), task.id(), self.submit(task));
+        Request::new(async move {
+            accepted.await?;
+            fleet.end(id).await
+        })
+    }
+
+    /// Submits a task. The answer comes when a majority of the witnesses has stored it. To submit the same task again
+    /// changes nothing.
+    pub fn submit(&self, task: Task) -> Request<()> {
+        self.order(Command::Submit(vec![task]), |_| ())
+    }
+
+    /// Waits until a task is done, has failed or is cancelled, and returns that with its results. Any node may have submitted
+    /// it. A task that the witnesses do not know gives an error.
+    pub fn end(&self, task: TaskId) -> Request<TaskEnd> {
+        self.repeater.repeat(IfDropped::Ends, move |turn| {
+            let end = turn.node.ask_end(turn.now, task, turn.travel);
+            end.map_err(|refusal| error::refused(&refusal)).transpose()
+        })
+    }
+
+    /// Cancels a task. Returns how it has ended: a robot may have done it first.
+    pub fn cancel(&self, task: TaskId) -> Request<Phase> {
+        self.order(Command::Cancel(vec![task]), |outcome| {
+            match outcome.tasks.into_iter().next() {
+                Some((_, TaskOutcome::Ended(phase))) => phase,
+                _ => Phase::Cancelled,
+            }
+        })
+    }
+
+    /// Halts robots, or the site. The answer comes when a majority has stored the halt, and names it. Robots stop earlier: as
+    /// soon as one witness has it. A halt is repeated also if you drop its request.
+    pub fn halt(&self, halt: Halt) -> Request<HaltId> {
+        let halt = match halt.author().is_empty() {
+            true => halt.clone().by(&names::robot(self.me), halt.reason()),
+            false => halt,
+        };
+        let name = |outcome: Outcome| outcome.given.as_ref().map(Halt::id).unwrap_or_default();
+        self.order(Command::Halt(halt), name)
+    }
+
+    /// Ends halts. Prefer [`Resume::halts`], which cannot end a halt that somebody else has just given.
+    pub fn resume(&self, resume: Resume) -> Request<()> {
+        self.order(Command::Resume(resume), |_| ())
+    }
+
+    /// Lists all robots that have reported to the leader, also the lost ones.
+    pub fn robots(&self) -> Request<Vec<RobotStatus>> {
+        self.repeater.repeat(IfDropped::Ends, |turn| {
+            let robots = turn.node.ask_for_robots(turn.now, turn.travel);
+            robots.map_err(|refusal| error::refused(&refusal)).transpose()
+        })
+    }
+
+    /// Sends up to 16,384 bytes to one robot. The answer only says that they have left: a message may be lost, repeated or
+    /// overtaken. It is sent also if you drop the request.
+    pub fn send(&self, to: RobotId, bytes: impl Into<Vec<u8>>) -> Request<()> {
+        self.post(Some(to.node()), bytes.into())
+    }
+
+    /// Sends a message to all other robots, as [`send`](Self::send) does to one.
+    pub fn send_to_all(&self, bytes: impl Into<Vec<u8>>) -> Request<()> {
+        self.post(None, bytes.into())
+    }
+
+    /// Waits for the next message. The latest 1,024 are kept for this, and each goes to one caller.
+    pub fn receive(&self) -> Request<Message> {
+        self.inbox.receive()
+    }
+
+    fn post(&self, to: Option<NodeId>, mut bytes: Vec<u8>) -> Request<()> {
+        self.repeater.repeat(IfDropped::GoesOn, move |turn| {
+            let sent = turn.node.send_message(to, std::mem::take(&mut bytes));
+            Some(sent.map_err(|invalid| Error::new(ErrorKind::Refused, invalid)))
+        })
+    }
+
+    fn order<T: Send + 'static>(&self, command: Command, read: fn(Outcome) -> T) -> Request<T> {
+        let if_dropped = match command {
+            Command::Halt(_) => IfDropped::GoesOn,
+            _ => IfDropped::Ends,
+        };
+        let order = Order::new(process(), command);
+        self.repeater.repeat(if_dropped, move |turn| {
+            let progress = turn.node.send_order(turn.now, &order, turn.travel);
+            (progress.stage == Stage::Done).then(|| check(progress.outcome).map(read))
+        })
+    }
+}
+
+impl fmt::Debug for Fleet {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Fleet")
+            .field("me", &self.me)
+            .finish_non_exhaustive()
+    }
+}
+
+fn check(outcome: Outcome) -> Result<Outcome, Error> {
+    match (&outcome.refusal, outcome.tasks.first()) {
+        (Some(refusal), _) | (_, Some((_, TaskOutcome::Refused(refusal)))) => Err(error::refused(refusal)),
+        (_, Some((task, TaskOutcome::Contested))) => {
+            let text = format_args!("another node submits other content as {task}: take another id");
+            Err(Error::new(ErrorKind::Refused, text))
+        }
+        _ => Ok(outcome),
+    }
+}
