@@ -15,6 +15,9 @@ struct Args {
     /// Which of the orchestrators this is
     #[arg(long, value_name = "ORCHESTRATOR_ID", env = "ORCHESTRATOR_ID")]
     id: Option<String>,
+    /// Follow the fleet without a vote, for fleetctl, the live page and HTTP. It may come and go
+    #[arg(long, conflicts_with_all = ["backup", "trust_copy"])]
+    observer: bool,
     /// Copy this orchestrator's data into a folder, and end. The orchestrator may run meanwhile
     #[arg(long, value_name = "FOLDER")]
     backup: Option<PathBuf>,
@@ -44,6 +47,7 @@ fn run(args: &Args) -> Result<(), String> {
     if args.id.is_some() {
         settings.orchestrator.clone_from(&args.id);
     }
+    settings.is_observer |= args.observer;
     if let Some(folder) = &args.backup {
         return orchestrator::back_up(&settings, folder);
     }

@@ -189,6 +189,7 @@ pub(super) fn status(statuses: &[Received<Status>], json: bool) -> Result<(), Fa
             _ if status.leads => "leads",
             _ if status.kept_out.is_some() => "kept out",
             _ if !status.is_ready() => "not ready",
+            _ if !status.observes.is_empty() => "observes",
             _ => "ready",
         };
         vec![
@@ -203,6 +204,18 @@ pub(super) fn status(statuses: &[Received<Status>], json: bool) -> Result<(), Fa
     table(&["orchestrator", "is", "start"], rows.into_iter());
     for why in statuses.iter().filter_map(|status| status.kept_out.as_ref()) {
         outln!("{why}");
+    }
+    if !best.observes.is_empty() {
+        outln!("witnesses: {}", best.observes.join(", "));
+    }
+    if !best.misses.is_empty() {
+        let is_stale = best.misses.len() * 2 >= best.observes.len();
+        let so = if is_stale {
+            ". Without a majority, this status may be out of date"
+        } else {
+            ""
+        };
+        outln!("not heard: {}{so}", best.misses.join(", "));
     }
     outln!();
     table(

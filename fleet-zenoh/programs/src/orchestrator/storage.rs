@@ -6,6 +6,7 @@ use fleet_core::journal::Journal;
 use fleet_core::{Node, NodeId, Time};
 use fleet_zenoh::Tls;
 use fleet_zenoh::audit::{Audit, Keep, Watch};
+use fleet_zenoh::site::shared::session;
 use tracing::warn;
 
 use super::backup;
@@ -59,8 +60,10 @@ pub(super) fn open(
     // The journal comes first: its lock keeps a second process away from the other files.
     let (mut journal, mut kept) = node::journal_with_keys(&settings.data, &name, settings.keys()?)?;
     let folder = Folder::of(&settings.data, &name);
+    // An observer has promised nothing, so a copy of its folder is as good as the original.
+    let is_copy = folder.is_copy() && !settings.is_observer;
     // The only orchestrator has nobody to learn from, so to start from a copy is to restore it.
-    if folder.is_copy() && settings.config.witnesses.len() == 1 && !folder.has_had_halt() {
+    if is_copy && settings.config.witnesses.len() == 1 && !folder.has_had_halt() {
         backup::mark_as_restored(settings, id, &mut journal, &mut kept)?;
         folder
             .note_halt()
@@ -74,8 +77,15 @@ pub(super) fn open(
             .as_ref()
             .map(|log| log.folder.as_path()),
     );
-    let node = events.coordinator(settings.config.clone(), id, boot);
+    let node = match settings.is_observer {
+        true => Node::observer(settings.config.clone(), id, boot),
+        false => events.coordinator(settings.config.clone(), id, boot),
+    };
     let mut node = node::restored(node, kept.entries, clock())?;
+    node.set_rights(session::rights(settings, tls));
+    if let Some(succession) = settings.succession_rules()?.filter(|_| settings.is_observer) {
+        node.manage_witnesses(succession.never_this_robot());
+    }
     node.set_map(map::hash(map));
     let kept_names = NameFile::open(&settings.data, &name);
     names::note_node(&node);
@@ -83,7 +93,7 @@ pub(super) fn open(
     let path = settings.data.join(format!("{name}.audit.jsonl"));
     let audit = Audit::open(&path, Keep::default()).map_err(|error| format!("data: {error}"))?;
     let audit_writer = audit_writer(audit.clone(), tls, settings)?;
-    if folder.is_copy() {
+    if is_copy {
         node = node.copied();
         let data = settings.data.display();
         if settings.config.witnesses.len() > 1 {

@@ -113,6 +113,11 @@ pub(super) fn leads(turn: &Turn<'_>) -> bool {
     turn.leads() && turn.node.is_ready()
 }
 
+/// Whether this orchestrator tells people what the fleet does: it leads, or it observes a fleet that has a leader.
+pub(super) fn speaks(turn: &Turn<'_>) -> bool {
+    turn.leads() || (turn.node.is_observer() && turn.node.leader().is_some())
+}
+
 /// The day by the fleet's calendar. That of this machine may be wrong.
 pub(super) fn today(context: &Context) -> Result<Calendar, Refusal> {
     let now = Timestamp::from_microsecond(context.ask(|turn| turn.utc())?.as_micros());

@@ -84,7 +84,7 @@ impl Inbox {
     /// Passes an event of the node to the request server. Never blocks: if the queue is full, news is counted and dropped.
     pub fn tell(&self, event: &Event, turn: &Turn<'_>) {
         self.site.follow(event, turn.node);
-        if news::is_news(event) && turn.leads() {
+        if news::is_news(event) && context::speaks(turn) {
             let why = match event {
                 Event::Unsold { task, .. } | Event::Lost { task, .. } => turn.why_waiting(*task),
                 _ => None,

@@ -98,7 +98,10 @@ impl Publishers {
         let map = context.site.map();
         let robots = context.ask(move |turn| {
             let roster = Roster::of(turn.node, turn.now);
-            let members = turn.leads().then(|| roster.members()).into_iter().flatten();
+            let members = super::context::speaks(turn)
+                .then(|| roster.members())
+                .into_iter()
+                .flatten();
             let states = members.map(|member| {
                 (
                     member.robot().id(),

@@ -8,6 +8,7 @@ use std::time::Instant;
 
 use fleet_core::ledger::Phase;
 use fleet_core::{Decline, Event, Mode, NodeId, RobotId, Strategy, TaskId};
+use fleet_zenoh::site::shared::news::about_witnesses;
 use fleet_zenoh::site::shared::traffic;
 use fleet_zenoh::{Handle, Turn};
 use tracing::{Level, debug, error, info, warn};
@@ -119,6 +120,11 @@ impl Teller {
                 "orders to go on",
                 format!("{me} may move again, as people ordered"),
             ),
+            Event::Witnesses(_) | Event::MajorityLost(_) | Event::LinkTooNarrow => about_witnesses(event)
+                .and_then(|(needs_person, text)| {
+                    let level = if needs_person { Level::ERROR } else { Level::INFO };
+                    line(level, "news of the witnesses", format!("{me}: {text}"))
+                }),
             Event::RobotJoined(_) | Event::RobotLost(_) | Event::Drained(_) => self.about_robot(event, turn),
             // All orchestrators hear of tasks: it is enough if one says so.
             _ if turn.leads() => self.about_task(event),

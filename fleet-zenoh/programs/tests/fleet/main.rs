@@ -1,6 +1,7 @@
 //! The programs, as processes of their own on this machine.
 
 mod actions;
+mod alone;
 mod backups;
 mod bodies;
 mod canaries;

@@ -38,9 +38,13 @@ pub(crate) fn until_served(orchestrator: &mut Process) {
 }
 
 pub(crate) fn post(address: &str, path: &str, headers: &str, body: &Value) -> (u16, Value) {
+    post_to(address, &format!("/api/{path}"), headers, body)
+}
+
+pub(crate) fn post_to(address: &str, path: &str, headers: &str, body: &Value) -> (u16, Value) {
     let (mut stream, body) = (TcpStream::connect(address).unwrap(), body.to_string());
     let request = format!(
-        "POST /api/{path} HTTP/1.0\r\n{headers}\r\nContent-Type: application/json\r\nContent-Length: {}\r\n\r\n{body}",
+        "POST {path} HTTP/1.0\r\n{headers}\r\nContent-Type: application/json\r\nContent-Length: {}\r\n\r\n{body}",
         body.len()
     );
     stream.write_all(request.as_bytes()).unwrap();
