@@ -61,6 +61,7 @@ ELSEWHERE = {
     r"^operations\.md: .*(orchestrator\.toml|robot-1\.toml|tasks\.csv)$": "is run as written by fleet::operator_errors",
     r"^simulator\.md: simulate orchestrator\.toml --tasks tasks\.csv": "is run as written by examples/tests/simulate/site.rs",
     r"^embedding\.md: (?s:.*)--config fleet\.toml": "is run as written by the test fleet::embedded",
+    r"(?s:.*)target/debug/examples/alone ": "is run by the test fleet::alone::examples, and by `.ci/release outside`",
     r"^ros2\.md: (orchestrator|robot) ": "is run as written by the test fleet::ros2::manual",
     r"^humanoids\.md: python3 ": "needs the files of Unitree; `.ci/release humanoids` runs the example",
     r"^ros2\.md: ros2 ": "needs ROS 2; the test fleet::ros2::manual stands in for it",
@@ -227,6 +228,8 @@ def follow(page: str, example: str) -> str | None:
     """Follows a whole example in an empty folder and on free ports, and returns what went wrong."""
     text = example.replace("../fleet-core/", f"{ROOT}/")
     text = re.sub(r"(?<=--http )8080|(?<=127\.0\.0\.1:)8080", str(free_port()), text.replace(":7447", f":{free_port()}"))
+    for port in set(re.findall(r":745\d\b", text)):
+        text = re.sub(rf"{port}\b", f":{free_port()}", text)
     consoles = "".join(re.findall(r"^```console\n(.*?)^```", text, re.MULTILINE | re.DOTALL))
     steps = re.findall(r"^\$ (.*)\n((?:(?!\$ ).*\n)*)", consoles, re.MULTILINE)
     with tempfile.TemporaryDirectory() as folder, ExitStack() as programs:
