@@ -46,7 +46,7 @@ struct Shared {
 
 impl Shared {
     fn is_of_set(&self) -> bool {
-        ["edition", "witnesses", "successors"].contains(&self.key)
+        names_witnesses(self.key)
     }
 }
 
@@ -146,6 +146,11 @@ pub(crate) fn settings(config: &Config) -> Vec<Setting> {
 /// Whether `setting` is a field of [`Config`]. These seldom change, so a short introduction has only their hash.
 pub(crate) fn is_shared(setting: &Setting) -> bool {
     SHARED.iter().any(|shared| shared.key == setting.key)
+}
+
+/// Whether the setting of this `key` is a part of the set of witnesses.
+pub(crate) fn names_witnesses(key: &str) -> bool {
+    ["edition", "witnesses", "successors"].contains(&key)
 }
 
 /// A hash of all that keeps a witness out if it differs, but for the set of witnesses. `own` are the node's other settings.

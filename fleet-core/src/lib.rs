@@ -8,7 +8,18 @@
 //! thread and has no hidden randomness.
 //!
 //! # How to use it
-//! Implement [`Body`] for your robot, and call [`Pilot::step`] in your control loop. The pilot joins the fleet, does the
+//! Implement [`Body`] for your robot, and start it with the `Joiner` of the crate `fleet-zenoh`, whose first page has a
+//! whole fleet in 60 lines. That brings the network, the journal and the clock. You then need only these types from here:
+//!
+//! | types | for |
+//! |---|---|
+//! | [`Body`], [`Progress`], [`Pose`], [`Time`] | your robot: how it drives, works and stops |
+//! | [`Task`], [`TaskSpec`], [`Stop`], [`Place`] | what is to be done, and where |
+//! | [`TaskEnd`], [`Phase`], [`RobotStatus`], [`Halt`](halt::Halt) | what you ask of the fleet, and its answers |
+//!
+//! # The lower level
+//! All else is for programs with a [`Transport`] of their own, or without threads.
+//! They call [`Pilot::step`] in their control loop. The pilot joins the fleet, does the
 //! robot's tasks, waits for doors and lifts, and charges. When in doubt, it halts the body.
 //!
 //! ```no_run

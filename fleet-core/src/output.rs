@@ -320,7 +320,7 @@ pub enum Event {
         bytes: Vec<u8>,
     },
     /// The queue of the transport stays full, although this node has slowed its repeats down as far as it can. The link is
-    /// too narrow for this fleet: widen it, or raise [`Config::heartbeat`](crate::Config::heartbeat).
+    /// too narrow for this fleet, or its queue too short: widen it, or raise [`Config::heartbeat`](crate::Config::heartbeat).
     LinkTooNarrow,
 }
 

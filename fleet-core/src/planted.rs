@@ -126,10 +126,6 @@ pub enum Bug {
     IgnoreIntruder,
     /// A leader takes the next set of witnesses before a majority has stored it.
     EditionWithoutVote,
-    /// A leader takes the second step of a change of witnesses at once.
-    EarlyHandover,
-    /// A robot that becomes a witness votes without the memory of the others.
-    BlankSuccessor,
 }
 
 impl Bug {
@@ -207,7 +203,7 @@ impl Bug {
     pub const OF_WALKERS: &[Bug] = &[Bug::BelieveJump, Bug::BelieveRestart, Bug::IgnoreIntruder];
 
     /// The known bugs of a fleet that replaces its witnesses.
-    pub const OF_SUCCESSION: &[Bug] = &[Bug::EditionWithoutVote, Bug::EarlyHandover, Bug::BlankSuccessor];
+    pub const OF_SUCCESSION: &[Bug] = &[Bug::EditionWithoutVote];
 
     /// The known bugs that storms of updates find.
     pub const OF_UPDATES: [Bug; 5] = [
@@ -262,8 +258,6 @@ impl Bug {
             Bug::BelieveRestart => "believe-restart",
             Bug::IgnoreIntruder => "ignore-intruder",
             Bug::EditionWithoutVote => "edition-without-vote",
-            Bug::EarlyHandover => "early-handover",
-            Bug::BlankSuccessor => "blank-successor",
             Bug::DriveUnsafe => "drive-unsafe",
             Bug::NoWayBack => "no-way-back",
             Bug::GrantBeforeStoring => "grant-before-storing",

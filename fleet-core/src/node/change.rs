@@ -30,7 +30,11 @@ impl Node {
         successors: Vec<NodeId>,
     ) -> Result<(), Invalid> {
         self.note(|| Input::Witnesses(now, edition, witnesses.clone(), successors.clone()));
-        if self.extensions.rotation.rules.is_some() {
+        if self
+            .extensions
+            .rotation
+            .is_in_use(self.config.is_witness(self.id))
+        {
             let problem = Problem::Other("are changed by the fleet itself: call `hand_over` instead");
             return Err(Invalid::new("witnesses", problem));
         }

@@ -21,7 +21,6 @@ use crate::regime::Strategy;
 use crate::sorted::SortedMap;
 use crate::task::{Assurance, Task};
 use crate::time::{Time, UtcTime};
-use crate::travel::Travel;
 
 /// The most tasks that a robot keeps for the witnesses.
 const FOUND: usize = 1_024;
@@ -90,11 +89,12 @@ impl Node {
     }
 
     /// The application submits tasks with `order`. If the robot is cut off, its group gets those that it may begin.
-    pub(super) fn find_tasks(&mut self, now: Time, order: &Order, travel: &mut dyn Travel) {
+    /// Returns whether any of those is new.
+    pub(super) fn find_tasks(&mut self, now: Time, order: &Order) -> bool {
         let parts = &mut self.extensions;
         let may = parts.apart.rules.works && parts.rights.robots_may(Right::Submit) && self.robot.is_some();
         if !may || self.hearing.has_majority() || parts.movement.follower.is_on {
-            return;
+            return false;
         }
         let before = parts.apart.found.len();
         for command in &order.commands {
@@ -107,9 +107,7 @@ impl Node {
                     .keep(&Arc::new(task.clone()), self.calendar.at(now).utc, None);
             }
         }
-        if parts.apart.found.len() > before {
-            self.with(now, travel, |_, _| ());
-        }
+        parts.apart.found.len() > before
     }
 
     /// Gives the witnesses what was found, when they are heard again.
@@ -119,6 +117,11 @@ impl Node {
             return;
         }
         apart.next_submission = now + self.config.retry;
+        // The witnesses may have forgotten how an older task has ended, and would take it for a new one.
+        let utc = self.calendar.at(now).utc;
+        apart
+            .found
+            .retain(|_, found| utc.since(found.at) < self.config.remember);
         let first = apart.found.values().take(self.config.limits.batch);
         for task in Vec::from_iter(first.map(|found| found.task.clone())) {
             let order = Order::new(

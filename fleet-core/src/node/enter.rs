@@ -395,6 +395,9 @@ impl Node {
     fn adopted(&mut self, from: NodeId, differences: Vec<crate::output::Difference>) {
         self.gate.is_newcomer = false;
         self.patience = (self.config.degrade, self.config.restore);
+        if !differences.iter().all(|it| agreement::names_witnesses(&it.key)) {
+            self.extensions.rotation.note_other_settings();
+        }
         if !differences.is_empty() {
             self.out.event(Event::Adopted { from, differences });
         }

@@ -7,7 +7,6 @@ use crate::edition::Edition;
 use crate::ids::NodeId;
 use crate::ledger::Entry;
 use crate::output::Event;
-use crate::planted::{self, Bug};
 use crate::store;
 use crate::strategy::Coordinator;
 use crate::time::Time;
@@ -46,6 +45,7 @@ impl Node {
         self.go_by(&edition, edition.offered_boot == Some(self.boot), now);
         if was_witness && !edition.names(self.id) {
             self.give_up_seat();
+            self.extensions.rotation.retired = Some(now);
         }
         self.out.event(Event::Witnesses(edition.clone()));
         self.extensions.rotation.note_edition(edition, now);
@@ -93,9 +93,7 @@ impl Node {
         let mut config = self.config.clone();
         config.strategy = self.regime.strategy;
         let mut coordinator = Coordinator::new(self.id, self.boot, &config);
-        if planted::is(Bug::BlankSuccessor) {
-            coordinator.recover(alloc::vec![Entry::Regained], &config);
-        } else if is_newcomer {
+        if is_newcomer {
             coordinator.begin_as_newcomer();
         } else {
             coordinator.forget();

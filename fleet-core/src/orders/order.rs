@@ -142,6 +142,12 @@ impl Order {
         }
     }
 
+    pub(crate) fn is_of_application(&self) -> bool {
+        self.commands
+            .iter()
+            .any(|it| matches!(it, Command::Application { .. }))
+    }
+
     pub(crate) fn mode(&self) -> Mode {
         let mode = |command: &Command| match command {
             Command::Halt(_) | Command::Pause(_, true) | Command::Drain(_, Some(_)) => Mode::Stop,

@@ -5,7 +5,7 @@ use fleet_core::membership::HaltState;
 use fleet_core::orders::{Command, Order, Refusal, Right, Rights, Stage, TaskOutcome};
 use fleet_core::{Assurance, Euclidean, Event, Phase, Place, RobotId, TaskId};
 
-use super::rig::{Fleet, id, submit, task, task_at};
+use super::rig::{Fleet, id, place, submit, task, task_at};
 
 const FIRST: TaskId = TaskId::from_u128(1);
 
@@ -127,4 +127,58 @@ fn messages_reach_one_or_all_and_name_their_sender() {
     });
     let all = (2..=5).map(|to| (id(1), to, &b"all"[..]));
     assert!(got.eq(all.chain([(id(4), 5, &b"you"[..])])));
+}
+
+#[test]
+fn an_empty_order_needs_trust_and_one_that_fits_no_message_is_refused() {
+    let mut fleet = Fleet::new();
+    fleet.rights = Rights::default().with(Right::Submit);
+    let mut fleet = fleet.with_robots(4);
+    let mut empty = submit(task(1));
+    empty.commands.clear();
+    assert_eq!(
+        fleet.order(4, &empty).outcome.refusal,
+        Some(Refusal::NotAllowed(None))
+    );
+    let long = Order::new(1, Command::Submit((1..=5_000).map(task).collect()));
+    let refusal = fleet.order(4, &long).outcome.refusal.unwrap();
+    assert!(refusal.to_string().contains("give fewer tasks"));
+}
+
+#[test]
+fn a_halt_without_an_id_acts_each_time() {
+    let mut fleet = Fleet::new().with_robots(4);
+    let mut halt = Order::new(1, Command::Halt(Halt::of_site()));
+    halt.id = None;
+    for number in [2, 3] {
+        let name = fleet.order(4, &halt).outcome.given.unwrap().id();
+        fleet.run(1);
+        assert!(fleet.is_halted(1));
+        fleet.order(4, &Order::new(number, Command::Resume(Resume::halts([name]))));
+        fleet.run(2);
+        assert!(!fleet.is_halted(1));
+    }
+}
+
+#[test]
+fn a_witness_that_dies_after_its_first_answer_hides_no_refusal() {
+    let mut fleet = Fleet::new().with_robots(4);
+    fleet.is_linked = Box::new(|from, to| (from != 3 && to != 3) || from + to == 7);
+    fleet.run(5);
+    fleet.order(1, &submit(task(1)));
+    // Only the third witness lacks the task, and takes the other content for now.
+    let other = submit(task_at(1, place(2), Assurance::Exclusive));
+    for _ in 0..4 {
+        let now = fleet.now;
+        assert_eq!(
+            fleet.node(4).send_order(now, &other, &mut Euclidean).stage,
+            Stage::Waiting
+        );
+        fleet.tick();
+    }
+    fleet.kill(3);
+    assert!(matches!(
+        fleet.order(4, &other).outcome.tasks[..],
+        [(_, TaskOutcome::Refused(_))]
+    ));
 }

@@ -169,6 +169,10 @@ impl Fleet {
         self.work.remove(&k);
     }
 
+    pub(super) fn wipe(&mut self, k: u128) {
+        self.journals.remove(&k);
+    }
+
     /// Writes the journal of `k` anew, as a driver does from time to time.
     pub(super) fn compact(&mut self, k: u128) {
         self.journals.get_mut(&k).unwrap().1 = self.nodes[&k].memory().collect();

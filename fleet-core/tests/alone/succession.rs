@@ -61,7 +61,8 @@ fn a_witness_that_leaves_hands_over_first() {
     fleet
         .ask(1, |node, now| (!node.is_handing_over(now)).then_some(()))
         .unwrap();
-    assert!(fleet.now.since(began) < fleet.config.lease.guard() * 2);
+    // It waits a heartbeat before the change, and three after it.
+    assert!(fleet.now.since(began) < fleet.config.lease.guard() * 2 + fleet.config.heartbeat * 4);
     assert_eq!(fleet.witnesses(1), [2, 3, 4]);
     assert_eq!(
         fleet.node(1).records().count() + fleet.node(1).members().count(),
@@ -303,4 +304,46 @@ fn robots_that_follow_changes_say_nothing_of_that_to_witnesses_that_do_not() {
             .iter()
             .all(|(_, sent)| !sent.frame.starts_with(&[1, 81]))
     );
+}
+
+#[test]
+fn first_witnesses_that_come_back_wiped_and_out_of_reach_give_way_when_they_meet_the_fleet() {
+    let mut fleet = Fleet::new().with_robots(6);
+    for k in 1..=3 {
+        fleet.kill(k);
+        fleet.run(50);
+    }
+    fleet.is_linked = Box::new(|from, to| (from <= 3) == (to <= 3));
+    for k in 1..=3 {
+        fleet.wipe(k);
+        fleet.start(k);
+    }
+    fleet.run(20);
+    assert_eq!(fleet.witnesses(1), [1, 2, 3]);
+    fleet.is_linked = Box::new(|_, _| true);
+    fleet.run(10);
+    assert!((1..=3).all(|k| fleet.witnesses(k) == [4, 5, 6]));
+}
+
+#[test]
+fn a_robot_that_has_taken_over_the_settings_is_not_chosen() {
+    let mut fleet = Fleet::new().with_robots(3);
+    fleet.config.reoffer *= 2;
+    fleet.start(4);
+    fleet.run(15);
+    fleet.kill(1);
+    fleet.run(60);
+    assert_eq!(fleet.witnesses(2), [1, 2, 3]);
+    assert!(fleet.does_task(4, 1));
+}
+
+#[test]
+fn a_fleet_that_stops_as_a_whole_keeps_its_witnesses() {
+    let mut fleet = Fleet::new().with_robots(4);
+    (1..=3).for_each(|k| fleet.node(k).hand_over());
+    (0..4).for_each(|_| fleet.tick());
+    fleet.node(4).hand_over();
+    fleet.run(3);
+    let now = fleet.now;
+    assert!((1..=4).all(|k| fleet.witnesses(k) == [1, 2, 3] && !fleet.node(k).is_handing_over(now)));
 }

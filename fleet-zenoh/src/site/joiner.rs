@@ -22,7 +22,7 @@ use super::links::Neighbours;
 use super::map::{self, Follower, OnMap, Planner, RobotMap};
 use super::member::{Member, Network};
 use super::node::{self, Disk};
-use super::{Error, ErrorKind, Fleet, keys, session, traffic};
+use super::{Error, ErrorKind, Fleet, first_witnesses, keys, session, traffic};
 use crate::link::Metered;
 use crate::{FleetId, Runner, Seat, Tls, ZenohSettings, ZenohTransport, monotonic};
 
@@ -104,6 +104,7 @@ impl Joiner {
         let node = Node::robot(config, robot, kept.boot)
             .map_err(|invalid| Error::new(ErrorKind::Settings, invalid))?;
         let mut node = node::restored(Ok(node), kept.entries, clock()).map_err(of_storage)?;
+        first_witnesses::check(settings, &node)?;
         node.set_rights(session::rights(settings, link.tls.as_ref()));
         node.set_cut_off(settings.cut_off);
         if let Some(succession) = succession {

@@ -10,10 +10,12 @@
 //! - It gives up its tasks while the body reports an error of its component `safety`.
 //! - When it is told to stop, it gives back the tasks that wait and finishes the current one.
 //!
-//! The [crate's page](crate) shows such a robot. For a loop of your own, or to see the node's events and the map, use [`Joiner`] and [`Member`].
+//! A [`Joiner`] and its [`Member`] do the same in steps. They also give you the [`Fleet`] handle, the node's events and the map.
+//! The [crate's page](crate) shows such a robot.
 
 mod access;
 mod error;
+mod first_witnesses;
 mod fleet;
 mod given_names;
 mod handshake;

@@ -288,7 +288,15 @@ impl Settings {
     /// # Errors
     /// Names the field that is wrong.
     pub fn succession_rules(&self) -> Result<Option<Succession>, Wrong> {
-        self.succession.rules(&self.config.witnesses, self.tls.is_some())
+        let rules = self
+            .succession
+            .rules(&self.config.witnesses, self.tls.is_some())?;
+        Ok(match (self.is_among_robots, self.names_orchestrators) {
+            (true, _) => rules,
+            (false, true) => None,
+            // It learns its fleet from others, and may find one without servers. It lacks the settings of a witness.
+            (false, false) => rules.map(Succession::never_this_robot),
+        })
     }
 
     /// Returns what a witness lets other nodes ask. With certificates, only the `orchestrators` of the access list may give
@@ -419,6 +427,8 @@ mod tests {
         assert_eq!(rules(open), Some(Succession::default()));
         assert_eq!(rules(secure), Some(Succession::default().among(first)));
         assert_eq!(rules(&format!("{open}succession.enabled = false")), None);
+        assert_eq!(rules("orchestrators = ['a']"), None);
+        assert_eq!(rules(""), Some(Succession::default().never_this_robot()));
     }
 
     #[test]

@@ -42,8 +42,8 @@ pub(super) struct View {
     pub(super) permit: Option<(u32, u64)>,
     /// The hash of the task that the witness has, and whether it is accepted.
     pub(super) task: Option<(u64, bool)>,
-    /// The node's witnesses, and whether it is one that has its memory. Only in a world with a succession.
-    pub(super) witnesses: Option<(Quorum, bool)>,
+    /// The node's witnesses. Only in a world with a succession.
+    pub(super) witnesses: Option<Quorum>,
 }
 
 #[derive(Clone)]
@@ -164,9 +164,7 @@ impl Machine {
         view.task = node
             .record(TASK)
             .map(|record| (hash(&record.task), record.state.is_accepted()));
-        view.witnesses = world
-            .has_succession()
-            .then(|| (node.config().quorum(), node.is_ready()));
+        view.witnesses = world.has_succession().then(|| node.config().quorum());
         let purpose = Purpose::Watched {
             robot: WATCHED.into(),
             resource: RESOURCE.into(),

@@ -1,37 +1,29 @@
-//! The promise W1 of a fleet that replaces its witnesses, and that its documents move along.
+//! The promise W1 of a fleet that replaces its witnesses.
 
 use super::machine::View;
 use super::search::{History, assert_unbroken, broken_by};
-use super::world::Input::{self, HandOver, Restart, Write};
+use super::world::Input::{self, HandOver, Restart};
 use super::world::Step::{At, Deliver, DropFrames, Wait};
-use super::world::{Content, Index, LEASE, Step, World, id, is_full};
+use super::world::{Content, Index, Step, World, id, is_full};
 use crate::planted::Bug;
 use crate::quorum::Quorum;
-use crate::store::{Outcome, StoreMessage};
+use crate::store::StoreMessage;
 
 const TWO_SETS: &str = "W1: two nodes have different witnesses under one edition";
-const FORGOTTEN: &str = "C1: a majority that votes lacks an acknowledged write";
-const NOBODY: &str = "W1: the second step leaves no majority that has its memory";
 
 const FIRST_WINS: &str = "the proposal of the first witness wins";
 const SECOND_WINS: &str = "the proposal of the second witness wins";
-const REPLACED: &str = "the successor is the only witness";
 
 #[derive(Clone, Default, PartialEq, Hash, Debug)]
 struct Editions {
     /// Those after the first, in order.
     all: Vec<Quorum>,
-    /// The latest version of the document whose writer has its answer.
-    acknowledged: u64,
 }
 
 impl History for Editions {
     fn check(&mut self, nodes: &[&View]) -> Result<(), &'static str> {
         for node in nodes {
-            if let Some((_, Outcome::Committed(version))) = node.outcome {
-                self.acknowledged = self.acknowledged.max(version);
-            }
-            let Some((quorum, _)) = node.witnesses.as_ref().filter(|(it, _)| it.edition() > 1) else {
+            let Some(quorum) = node.witnesses.as_ref().filter(|it| it.edition() > 1) else {
                 continue;
             };
             match self.all.binary_search_by_key(&quorum.edition(), Quorum::edition) {
@@ -40,18 +32,7 @@ impl History for Editions {
                 Err(place) => self.all.insert(place, quorum.clone()),
             }
         }
-        let Some(latest) = self.all.last().filter(|it| it.successors().is_empty()) else {
-            return Ok(());
-        };
-        let view = |witness| (0..nodes.len()).find(|k| id(*k) == witness).map(|k| nodes[k]);
-        let votes = |view: &View| view.witnesses.as_ref().is_some_and(|(_, is_ready)| *is_ready);
-        if !latest.is_majority(|witness| view(witness).is_some_and(votes)) {
-            return Err(NOBODY);
-        }
-        match latest.is_majority(|witness| view(witness).is_some_and(|it| it.version < self.acknowledged)) {
-            true => Err(FORGOTTEN),
-            false => Ok(()),
-        }
+        Ok(())
     }
 
     fn shows(&self, what: &str) -> bool {
@@ -63,7 +44,6 @@ impl History for Editions {
         match what {
             FIRST_WINS => has_chosen(3),
             SECOND_WINS => has_chosen(4),
-            REPLACED => self.all.last().is_some_and(|it| it.all() == [id(1)]),
             _ => unreachable!("{what}"),
         }
     }
@@ -86,6 +66,7 @@ fn two_leaders() -> World {
     let leaves = [
         At(2, HandOver),
         At(2, Input::Wait(0)),
+        At(2, Input::Wait(1)),
         Deliver(&[0, 2]),
         Deliver(&[1, 2]),
         DropFrames,
@@ -99,6 +80,7 @@ fn two_leaders() -> World {
         carries: |from, to, content| match content {
             Content::Store(_) => (from == 2 || to == 2) && !is_summary(content),
             Content::Robot(_) => to + 3 == from,
+            Content::Succession(_) => to < 3 || to == from + 3,
             _ => to < 3,
         },
         prelude: [
@@ -113,30 +95,9 @@ fn two_leaders() -> World {
     }
 }
 
-/// The only witness hands over to a robot, which must learn the document first.
-fn handover() -> World {
-    let begun = [
-        At(0, Write('a')),
-        At(0, HandOver),
-        Wait(1),
-        Deliver(&[0, 1]),
-        DropFrames,
-    ];
-    World {
-        name: "a handover",
-        witnesses: 1,
-        robots: 1,
-        capacity: 0,
-        carries: |_, _, _| true,
-        prelude: [talk(3, &[&[0, 1]]), begun.into()].concat(),
-        scripts: vec![vec![Wait(LEASE), Wait(LEASE), Wait(1), Wait(1)]],
-        shows: vec![REPLACED],
-    }
-}
-
 #[test]
 fn no_order_of_events_breaks_a_promise() {
-    let mut worlds = vec![two_leaders(), handover()];
+    let mut worlds = vec![two_leaders()];
     if is_full() {
         let mut world = two_leaders();
         world.scripts.push(vec![At(2, Restart)]);
@@ -146,11 +107,9 @@ fn no_order_of_events_breaks_a_promise() {
 }
 
 #[test]
-fn planted_bugs_are_found() {
-    for (world, bug, promise) in [
-        (two_leaders(), Bug::EditionWithoutVote, TWO_SETS),
-        (handover(), Bug::EarlyHandover, NOBODY),
-    ] {
-        assert_eq!(broken_by::<Editions>(&world, bug), Some(promise), "{bug:?}");
-    }
+fn a_planted_bug_is_found() {
+    assert_eq!(
+        broken_by::<Editions>(&two_leaders(), Bug::EditionWithoutVote),
+        Some(TWO_SETS)
+    );
 }

@@ -25,7 +25,10 @@ impl Node {
     /// [`poll_output`](Self::poll_output) has returned. An [observer](Self::observer) sends the order on to the witnesses.
     pub fn give_order(&mut self, now: Time, order: &Order, travel: &mut dyn Travel) -> Progress {
         if self.extensions.observer.is_some() {
-            return self.ask_for_order(now, order);
+            return match order.is_of_application() {
+                true => Stage::NotLeading.into(),
+                false => self.ask_for_order(now, order),
+            };
         }
         if order.mode() == Mode::Idempotent {
             return give_idempotent(order, &mut self.turn(now, travel));

@@ -59,7 +59,9 @@ impl Node {
     pub fn send_order(&mut self, now: Time, order: &Order, travel: &mut dyn Travel) -> Progress {
         self.note(|| Input::SendOrder(now, order.clone()));
         let progress = self.ask_for_order(now, order);
-        self.find_tasks(now, order, travel);
+        if self.find_tasks(now, order) {
+            self.with(now, travel, |_, _| ());
+        }
         // The answer of the witness on this node counts from the next call on, when its journal has the effect.
         self.step_requests(now, travel);
         progress

@@ -6,11 +6,12 @@ use core::time::Duration;
 
 use super::answers::{RobotStatus, TaskEnd};
 use super::message::{KIND, RequestMessage};
+use crate::agreement::encode;
 use crate::config::Config;
 use crate::features::Features;
 use crate::ids::{NodeId, RobotId, TaskId, scramble};
 use crate::node::Node;
-use crate::orders::{Command, Order, Outcome, Progress, Refusal, Stage, TaskOutcome};
+use crate::orders::{Command, Mode, Order, Outcome, Progress, Refusal, Stage, TaskOutcome};
 use crate::sorted::SortedMap;
 use crate::time::Time;
 use crate::transport::{Class, Destination};
@@ -19,8 +20,10 @@ use crate::transport::{Class, Destination};
 const ABANDONED: Duration = Duration::from_secs(5);
 /// The longest pause between two repeats of an order. A witness drops one that it has not got for longer.
 const LONGEST_PAUSE: Duration = Duration::from_secs(2);
-/// The most requests of each kind that wait.
+/// The most requests of each kind that are sent. Others wait for room, but for those that stop robots.
 const ROOM: usize = 4_096;
+/// The most bytes that a frame adds to an order.
+const HEAD: usize = 32;
 /// A node asks again for the end of a task after this many heartbeats.
 pub(super) const RENEWAL: u32 = 5;
 
@@ -36,7 +39,8 @@ pub(in crate::node) struct Client {
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 struct Request<T> {
-    /// When the caller last asked, and when to send again.
+    /// When the caller first and last asked, and when to send again.
+    first: Time,
     asked: Time,
     next: Time,
     tries: u32,
@@ -64,6 +68,7 @@ impl List {
 impl<T> Request<T> {
     const fn new(now: Time) -> Self {
         Request {
+            first: now,
             asked: now,
             next: now,
             tries: 0,
@@ -88,6 +93,8 @@ impl Request<Progress> {
     fn progress(&self, now: Time, config: &Config) -> Progress {
         let rank = |(since, progress): &&(Time, Progress)| match progress.stage {
             Stage::Done if refusals(&progress.outcome) == 0 => 6,
+            // The witness may be gone.
+            stage if stage != Stage::Done && now.since(*since) > LONGEST_PAUSE * 3 => 0,
             Stage::InForce => 5,
             Stage::Alone => 4,
             Stage::Waiting => 3,
@@ -120,10 +127,6 @@ fn refused(refusal: Refusal) -> Progress {
     }
 }
 
-fn too_many() -> Refusal {
-    Refusal::Other(alloc::format!("{ROOM} requests wait for an answer already"))
-}
-
 impl Client {
     fn sweep(&mut self, now: Time) {
         if now >= self.next_sweep {
@@ -148,7 +151,7 @@ impl Client {
                     // An earlier answer may come later.
                     if known.is_none_or(|(_, known)| refusals(&known.outcome) > 0) {
                         let since = known.map_or(now, |(since, _)| *since);
-                        request.answers.insert(from, (since, progress));
+                        request.answers.insert(from, (since, *progress));
                     }
                 }
             }
@@ -181,14 +184,10 @@ impl Client {
 impl Node {
     /// Sends `order` to the witnesses if that is due, and returns what they have answered so far.
     pub(in crate::node) fn ask_for_order(&mut self, now: Time, order: &Order) -> Progress {
-        if let Err(refusal) = self.check_witnesses() {
+        if let Err(refusal) = self.check_witnesses(order.mode() == Mode::Leader) {
             return refused(refusal);
         }
-        if order
-            .commands
-            .iter()
-            .any(|it| matches!(it, Command::Application { .. }))
-        {
+        if order.is_of_application() {
             return refused(Refusal::Other(
                 "only a node with a vote can carry this order out".to_string(),
             ));
@@ -198,17 +197,31 @@ impl Node {
         let config = self.live_config.as_deref().unwrap_or(&self.config);
         let client = &mut self.extensions.client;
         client.sweep(now);
-        if client.orders.len() >= ROOM && !client.orders.contains_key(&number) {
-            return refused(too_many());
+        if !client.orders.contains_key(&number) {
+            let (bytes, most) = (encode(order).len() + HEAD, config.limits.message());
+            if bytes > most {
+                let why = alloc::format!(
+                    "the order has {bytes} bytes, and a message {most} at most: give fewer tasks at a time"
+                );
+                return refused(Refusal::Other(why));
+            }
+            if client.orders.len() >= ROOM && order.mode() != Mode::Stop {
+                return Stage::Waiting.into();
+            }
         }
         let request = client.orders.entry(number).or_insert(Request::new(now));
         request.asked = now;
         let mut progress = request.progress(now, config);
         let is_done = progress.stage == Stage::Done;
-        progress.is_new = is_done && !core::mem::replace(&mut request.is_told, true);
-        if !is_done && request.is_due(now, config.retry, LONGEST_PAUSE) {
+        let has_acted = is_done || matches!(progress.stage, Stage::InForce | Stage::Alone);
+        progress.is_new = has_acted && !core::mem::replace(&mut request.is_told, true);
+        if is_done && order.id.is_none() {
+            // Such an order acts each time that it is given.
+            client.orders.remove(&number);
+        } else if !is_done && request.is_due(now, config.retry, LONGEST_PAUSE) {
             // Without an id, each repeat would act again.
-            let own = scramble(number ^ self.id.scrambled() ^ scramble(self.boot.into()));
+            let start = scramble(request.first.as_micros() ^ scramble(self.boot.into()));
+            let own = scramble(number ^ self.id.scrambled() ^ start);
             let id = order.id.or(Some(own));
             let is_halt = order.commands.iter().any(|it| matches!(it, Command::Halt(_)));
             let class = if is_halt { Class::Safety } else { Class::Control };
@@ -221,11 +234,11 @@ impl Node {
     }
 
     pub(super) fn ask_for_end(&mut self, now: Time, task: TaskId) -> Result<Option<TaskEnd>, Refusal> {
-        self.check_witnesses()?;
+        self.check_witnesses(false)?;
         let (client, config) = (&mut self.extensions.client, &self.config);
         client.sweep(now);
         if client.ends.len() >= ROOM && !client.ends.contains_key(&task) {
-            return Err(too_many());
+            return Ok(None);
         }
         let request = client.ends.entry(task).or_insert(Request::new(now));
         request.asked = now;
@@ -252,7 +265,7 @@ impl Node {
     }
 
     pub(super) fn ask_for_list(&mut self, now: Time) -> Result<Option<Vec<RobotStatus>>, Refusal> {
-        self.check_witnesses()?;
+        self.check_witnesses(true)?;
         let (retry, leader) = (self.config().retry, self.leader());
         let client = &mut self.extensions.client;
         client.sweep(now);
@@ -280,9 +293,12 @@ impl Node {
     }
 
     /// Refuses at once what no witness would answer.
-    fn check_witnesses(&self) -> Result<(), Refusal> {
+    fn check_witnesses(&self, needs_leader: bool) -> Result<(), Refusal> {
         let witnesses = &self.config.witnesses;
         let is_earlier = |witness: &NodeId| self.gate.register.lacks_now(*witness, Features::REQUESTS);
+        if let Some(leader) = self.leader().filter(|leader| needs_leader && is_earlier(leader)) {
+            return Err(Refusal::Unsupported(leader));
+        }
         match witnesses.iter().all(is_earlier) {
             true => Err(Refusal::Unsupported(witnesses[0])),
             false => Ok(()),

@@ -1,5 +1,6 @@
 //! The frames of requests and of their answers.
 
+use alloc::boxed::Box;
 use alloc::vec::Vec;
 
 use serde::{Deserialize, Serialize};
@@ -16,7 +17,7 @@ pub(crate) const KIND: u8 = 82;
 pub(crate) enum RequestMessage {
     /// An order, under a number that the answer repeats.
     Order(u64, Order),
-    Progress(u64, Progress),
+    Progress(u64, Box<Progress>),
     /// The witness answers when the task has ended, or at once if it knows no such task.
     Await(TaskId),
     Ended(TaskId, Result<TaskEnd, Refusal>),

@@ -49,7 +49,7 @@ impl Node {
                 return;
             }
             RequestMessage::Order(number, order) => {
-                RequestMessage::Progress(number, self.take_order(now, from, &order, travel))
+                RequestMessage::Progress(number, self.take_order(now, from, &order, travel).into())
             }
             RequestMessage::Await(task) => match self.await_end(now, from, task) {
                 Some(end) => RequestMessage::Ended(task, end),
@@ -89,7 +89,9 @@ impl Node {
     }
 
     fn take_order(&mut self, now: Time, from: NodeId, order: &Order, travel: &mut dyn Travel) -> Progress {
-        let mut needed = order.commands.iter().map(Right::needed_for);
+        // An empty order would still take the room of a receipt.
+        let empty = order.commands.is_empty().then_some(None);
+        let mut needed = order.commands.iter().map(Right::needed_for).chain(empty);
         if let Some(right) = needed.find(|right| !self.extensions.rights.allow(from, *right)) {
             return Progress {
                 outcome: Refusal::NotAllowed(right).into(),

@@ -553,7 +553,7 @@ impl RobotRole {
     /// From now on the robot expects trips to take this many `percent` of their time on an empty floor.
     pub(crate) fn set_pace(&mut self, percent: u16, cx: &mut Context<'_>) {
         self.pace = percent.max(100);
-        let speed = self.speed.0 / (f64::from(self.pace) / 100.0) / self.slowness();
+        let speed = self.speed.0 / (f64::from(self.pace) / 100.0) / self.work.pricer().slowness();
         if speed != self.state().speed() {
             self.work.set_speed(speed, cx);
             self.heartbeats.repeat_introduction(cx.now.time);

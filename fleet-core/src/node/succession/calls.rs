@@ -19,6 +19,9 @@ use crate::time::Time;
 use crate::transport::Destination;
 use crate::travel::Travel;
 
+/// A witness that has handed over stays for this many heartbeats.
+const LINGER: u32 = 3;
+
 impl Node {
     /// Lets the fleet replace its witnesses by itself. Call this on every node, before its first step. Each needs a journal,
     /// unless its `rules` [keep it](Succession::never_this_robot) from becoming a witness.
@@ -47,10 +50,14 @@ impl Node {
         let (rotation, is_changing) = (&self.extensions.rotation, !self.config.successors.is_empty());
         // Right after a change, the offers of the robots are still for the edition before.
         let may_change = |view: View<'_>| is_changing || rotation.has_offers(&view);
-        rotation.is_leaving
-            && self.hears_majority()
+        let may_last = self.hears_majority()
             && self.stored_edition().is_some()
-            && self.view(now).is_some_and(may_change)
+            && self.view(now).is_some_and(may_change);
+        // A successor that has missed the second step may still need this node to learn of it.
+        let lingers = rotation
+            .retired
+            .is_some_and(|at| now.since(at) < self.config.heartbeat * LINGER);
+        rotation.is_leaving && (may_last || lingers)
     }
 
     /// Returns the nodes that keep the fleet from replacing witnesses, because they have never stated that they follow. They
@@ -112,14 +119,17 @@ impl Node {
             return;
         }
         self.extensions.rotation.next_look = now + self.config.heartbeat;
-        if !self.takes_part() || !self.hears_majority() {
-            // The witnesses that this node knows may all be gone.
+        // The witnesses that this node knows may all be gone. Or they are former ones that have lost their journals.
+        let is_witness = self.config.is_witness(self.id);
+        if !self.takes_part()
+            || !self.hears_majority()
+            || (is_witness && now >= self.extensions.rotation.next_ask)
+        {
+            self.extensions.rotation.next_ask = now + self.config.heartbeat * SELDOM;
             SuccessionMessage::Ask(self.config.edition).send(Destination::Near, &mut self.out);
         }
         // Where the witnesses are servers, nobody would listen.
-        let rotation = &self.extensions.rotation;
-        let is_needed = rotation.is_asked || rotation.edition.is_some() || self.config.is_witness(self.id);
-        if !self.is_admitted() || !is_needed {
+        if !self.is_admitted() || !self.extensions.rotation.is_in_use(is_witness) {
             return;
         }
         self.ask_for_states(now);
@@ -188,7 +198,10 @@ impl Node {
         let neighbours = self.distributed.as_ref().map_or(0, Distributed::neighbour_count);
         let rotation = &mut self.extensions.rotation;
         let is_willing = self.robot.is_some() && rotation.rules.as_ref().is_some_and(|it| !it.is_unwilling);
-        let wish = match (rotation.is_leaving, is_willing) {
+        // If the whole fleet stops, the robots must take back their offers before a witness asks for one.
+        let was_leaving = core::mem::replace(&mut rotation.was_leaving, rotation.is_leaving);
+        let leaves = rotation.is_leaving && (was_leaving || !config.is_witness(self.id));
+        let wish = match (leaves, is_willing) {
             (true, _) => Wish::Leave,
             (false, true) => Wish::Seat,
             (false, false) => Wish::Nothing,

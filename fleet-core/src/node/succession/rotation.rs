@@ -10,7 +10,6 @@ use crate::config::Config;
 use crate::edition::Edition;
 use crate::ids::NodeId;
 use crate::ledger::Stamp;
-use crate::planted::{self, Bug};
 use crate::sorted::SortedMap;
 use crate::strategy::Coordinator;
 use crate::time::Time;
@@ -29,11 +28,17 @@ pub(in crate::node) struct Rotation {
     /// Of the version of the document that was read last.
     pub(super) stamp: Option<Stamp>,
     pub(super) is_leaving: bool,
+    /// Whether it was leaving at its last look already.
+    pub(super) was_leaving: bool,
+    /// When it gave up its seat.
+    pub(in crate::node) retired: Option<Time>,
     /// Whether a witness has shown that it takes part in the succession.
     pub(super) is_asked: bool,
     /// What the node has told last, and when it tells that again.
     pub(super) told: Option<State>,
     pub(super) next_state: Time,
+    /// When a witness next asks its neighbours for a later edition.
+    pub(super) next_ask: Time,
     pub(in crate::node) next_look: Time,
     /// At a witness: what each node has told, and when.
     states: SortedMap<NodeId, (Time, State)>,
@@ -53,6 +58,16 @@ pub(super) struct View<'a> {
 impl Rotation {
     pub(in crate::node) fn note_edition(&mut self, edition: Edition, now: Time) {
         (self.edition, self.since, self.next_look) = (Some(edition), now, now);
+    }
+
+    /// After a restart the node would have its own settings again, and a witness takes over nobody's.
+    pub(in crate::node) fn note_other_settings(&mut self) {
+        self.rules = self.rules.take().map(Succession::never_this_robot);
+    }
+
+    /// Whether a witness is known to take part in the succession.
+    pub(in crate::node) const fn is_in_use(&self, is_witness: bool) -> bool {
+        self.rules.is_some() && (is_witness || self.is_asked || self.edition.is_some())
     }
 
     pub(super) fn note_state(&mut self, from: NodeId, state: State, now: Time, config: &Config) {
@@ -138,7 +153,7 @@ impl Rotation {
         // A successor that never gets ready is made a witness all the same, and is the next one to be replaced.
         let has_waited = new.all(|node| agrees(*node) && self.is_ready(*node, view))
             || now.since(self.since) >= patience.max(view.config.lease.guard() * 3);
-        let is_due = (present.quorum().is_majority(agrees) && has_waited) || planted::is(Bug::EarlyHandover);
+        let is_due = present.quorum().is_majority(agrees) && has_waited;
         present.completed().filter(|_| is_due)
     }
 

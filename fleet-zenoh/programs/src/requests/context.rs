@@ -88,6 +88,10 @@ impl Context {
         Ok(answers?.into_iter().flatten().collect())
     }
 
+    pub(super) fn is_observer(&self) -> Result<bool, Refusal> {
+        self.ask(|turn| turn.node.is_observer())
+    }
+
     /// Why this orchestrator takes no orders now.
     pub(super) fn not_ready(&self) -> Refusal {
         match self.ask(|turn| turn.node.kept_out().cloned()) {

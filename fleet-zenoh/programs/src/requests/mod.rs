@@ -352,6 +352,10 @@ impl Worker {
                 .begin(context, query, GetEstimate::read(&json()?)?)?,
             Verb::Traffic => reply(query, &traffic::show(context)?),
             Verb::Rollout => reply(query, &rollout::status(context)?),
+            // Nothing would ever come of these here.
+            Verb::Update | Verb::Configure if context.is_observer()? => {
+                return Err(Refusal::for_now(ask::NOT_LEADING));
+            }
             Verb::Update => {
                 let last = &mut self.last_rollout_command;
                 reply(query, &rollout::update(context, caller, parse(&json()?)?, last)?);

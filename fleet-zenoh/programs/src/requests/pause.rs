@@ -105,7 +105,12 @@ pub(super) fn answer(verb: Verb, order: &Order, outcome: &Outcome, turn: &Turn<'
             .filter(|robot| !(is_of_site && roster.is_retired(*robot))),
     );
     let shows_name = |halt: &&Halt| order.id.is_some() || halt.is_locked() || !halt.reason().is_empty();
-    let remains = |halt: &&Halt| verb == Verb::Resume && robots.iter().any(|robot| halt.covers(*robot));
+    // An observer gets the outcome before the halts that it has changed.
+    let is_outdated =
+        |halt: &Halt| turn.node.is_observer() && outcome.ended.iter().any(|it| it.id() == halt.id());
+    let remains = |halt: &&Halt| {
+        verb == Verb::Resume && !is_outdated(halt) && robots.iter().any(|robot| halt.covers(*robot))
+    };
     answer.how = verb.name().to_owned();
     answer.halt = outcome.given.as_ref().filter(shows_name).map(HaltRecord::of);
     answer.ended = outcome.ended.iter().map(HaltRecord::of).collect();

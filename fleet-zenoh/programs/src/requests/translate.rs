@@ -45,6 +45,9 @@ impl Given {
                 let mut order = ids::order(query, verb, caller, &json);
                 order.commands = match commands(context, verb, caller, &json, order.id.is_some()) {
                     Err(refusal) if !refusal.again && matches!(verb, Verb::Change | Verb::Unload) => {
+                        if context.is_observer()? {
+                            return Err(refusal);
+                        }
                         mistake = Some(refusal);
                         vec![application::command(verb, &json)]
                     }

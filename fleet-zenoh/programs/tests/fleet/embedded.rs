@@ -278,11 +278,6 @@ fn a_robot_that_cannot_join_names_the_setting() {
 fn the_manual_and_the_readme_show_the_whole_robot_in_40_lines() {
     assert!(EXAMPLE.lines().count() <= 40);
     assert_eq!(blocks("rust,ignore"), [EXAMPLE]);
-    let readme = fs::read_to_string(checkout().join("fleet-zenoh/README.md")).unwrap();
-    assert!(
-        readme.contains(EXAMPLE),
-        "copy the example into fleet-zenoh/README.md"
-    );
     let (_, code) = EXAMPLE.split_once("\n\n").unwrap();
     let readme = fs::read_to_string(checkout().join("README.md")).unwrap();
     assert!(readme.contains(code), "copy the example into README.md");

@@ -1,13 +1,14 @@
 //! The thread that repeats calls to a node until each has its answer.
 
 use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 use std::{io, thread};
 
 use super::request::Request;
 use crate::runner::answer;
 use crate::site::error::{self, Error};
-use crate::{AskError, Handle, Turn};
+use crate::{Handle, Turn};
 
 /// Time between two rounds of calls.
 const PAUSE: Duration = Duration::from_millis(25);
@@ -60,30 +61,36 @@ impl Repeater {
 }
 
 fn work(node: &Handle, calls: &Receiver<Call>) {
-    let mut open: Vec<Call> = Vec::new();
+    let open = Open::default();
     while !node.is_stopped() {
-        let next = match open.is_empty() {
+        let is_idle = open.lock().is_empty();
+        let next = match is_idle {
             true => calls.recv().map_err(RecvTimeoutError::from),
             false => calls.recv_timeout(PAUSE),
         };
         match next {
-            Ok(call) => open.extend([call].into_iter().chain(calls.try_iter())),
+            Ok(call) => open.lock().extend([call].into_iter().chain(calls.try_iter())),
             Err(RecvTimeoutError::Timeout) => {}
-            Err(RecvTimeoutError::Disconnected) if open.is_empty() => return,
+            Err(RecvTimeoutError::Disconnected) if is_idle => return,
             Err(RecvTimeoutError::Disconnected) => thread::sleep(PAUSE),
         }
         // The witness on this node would count itself, although it has stored nothing.
         if !node.journal_fails() {
-            open = make(node, open).unwrap_or_default();
+            let open = open.clone();
+            let round = node.ask_first(move |turn| open.lock().retain_mut(|call| call(turn)));
+            // If the node has no room for this round, it gets the next one.
+            let _ = round.wait(Duration::MAX);
         }
     }
 }
 
-/// Returns the calls that are still open.
-fn make(node: &Handle, mut calls: Vec<Call>) -> Result<Vec<Call>, AskError> {
-    let round = move |turn: &mut Turn<'_>| {
-        calls.retain_mut(|call| call(turn));
-        calls
-    };
-    node.ask_first(round).wait(Duration::MAX)
+/// The calls that have no answer yet.
+#[derive(Clone, Default)]
+struct Open(Arc<Mutex<Vec<Call>>>);
+
+impl Open {
+    fn lock(&self) -> MutexGuard<'_, Vec<Call>> {
+        // After a panic of the node, the calls are only dropped.
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
 }

@@ -16,7 +16,7 @@ fn a_laptop_lists_halts_and_resumes_and_the_halt_outlasts_it() {
         let _robots = Vec::from_iter((1..=4).map(|k| site.start_robot(k)));
         let laptop = site.start_laptop(&[]);
         site.until_status("it sees all robots", |status| answers::alive(status) == 4);
-        site.ctl(&["halt", "--all", "--reason", "a spill"], "");
+        site.ctl(&["halt", "--all", "--why", "a spill"], "");
         (1..=4).for_each(|k| site.until_says(&format!("r{k}"), "stops, as people ordered"));
         site.ctl(&["submit"], TASK);
         drop(laptop);
@@ -25,7 +25,7 @@ fn a_laptop_lists_halts_and_resumes_and_the_halt_outlasts_it() {
         let _laptop = site.start_laptop(&[]);
         site.until_status("it sees the task again", |status| status["tasks"]["open"] == 1);
         until_ok("it shows the halt", || {
-            let shown = out(&site.ctl(&["halts"], ""));
+            let shown = out(&site.ctl(&["status"], ""));
             if shown.contains("a spill") {
                 Ok(())
             } else {
@@ -59,7 +59,10 @@ fn the_page_and_http_of_a_laptop_show_the_fleet_and_take_orders() {
             }
         })
     };
-    api("tasks", serde_json::from_str(TASK).unwrap());
+    api(
+        "orders/submit",
+        json!({ "tasks": [serde_json::from_str::<Value>(TASK).unwrap()] }),
+    );
     until_ok("the page shows the task as done", || {
         let (_, task) = post(&address, "view", HOST, &json!({ "task": "t" }));
         if task["phase"] == "done" {

@@ -73,6 +73,14 @@ fn replace_all(name: &str, is_secured: bool) {
     assert_eq!(verdict.overlaps, [""; 0]);
     let finished: BTreeSet<String> = verdict.finished.into_keys().collect();
     assert_eq!(finished, (0..TASKS).map(|k| format!("t{k}")).collect());
+    let file = site.file("r2", "toml");
+    std::fs::write(
+        &file,
+        std::fs::read_to_string(&file).unwrap().replace("'r1'", "'r9'"),
+    )
+    .unwrap();
+    let edited = crate::processes::err(&site.command("robot", "r2").output().unwrap());
+    assert!(edited.contains("witnesses: were r1, r2, r3 when"), "{edited}");
     assert!(site.said("r2").contains("hand over to"), "{}", site.said("r2"));
 }
 
