@@ -107,6 +107,7 @@ fn cell<'a>(row: &'a [(String, String)], title: &str) -> Option<&'a str> {
 const TABLES: &[&str] = &[
     "",
     "[bandwidth]",
+    "[cut_off]",
     "[events]",
     "[health]",
     "[health.checks.NAME]",
@@ -122,6 +123,7 @@ const TABLES: &[&str] = &[
     "[robot.prices.actions.NAME]",
     "[ros2]",
     "[[round]]",
+    "[succession]",
     "[timing]",
     "[tls]",
     "[traffic]",
@@ -316,6 +318,18 @@ fn the_deprecated_types_lose_no_setting() {
         "rows: Tasks,",
         "words: {},",
     ];
+    let without_servers = [
+        "after: None,",
+        "among: None,",
+        "cut_off: CutOff {",
+        "enabled: true,",
+        "is_among_robots: false,",
+        "is_observer: false,",
+        "returns: false,",
+        "robots_may: [],",
+        "succession: SuccessionTable {",
+        "works: false,",
+    ];
     let mut expected = [
         &nesting[..],
         &later,
@@ -323,6 +337,7 @@ fn the_deprecated_types_lose_no_setting() {
         &of_sizes,
         &of_vehicles,
         &of_lists,
+        &without_servers,
     ]
     .concat();
     expected.sort_unstable();
