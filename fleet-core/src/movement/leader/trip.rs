@@ -5,14 +5,11 @@ use alloc::vec::Vec;
 use super::layout::Gate;
 use crate::ids::RobotId;
 use crate::movement::table::Position;
-use crate::place::Point;
 use crate::task::Priority;
 use crate::time::Time;
 
 /// A robot that loses its way more often than this, and comes no nearer, only drives to and fro.
 const SETBACKS: u32 = 4;
-/// So does one whose way ends at the same point more often than that. This many points are remembered.
-const REMEMBERED: usize = 64;
 
 /// Where a robot wants to be.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -88,8 +85,6 @@ pub(super) struct Trip {
     /// Its least distance from its stop, and how often it has lost its way since then.
     nearest: f64,
     setbacks: u32,
-    /// The ends of its granted way since then, and how often it has come back to each. The latest is the last.
-    passed: Vec<(Point, u32)>,
     /// When a way was last searched.
     pub(super) searched: f64,
 }
@@ -108,7 +103,6 @@ impl Trip {
             queued_since: None,
             nearest: f64::INFINITY,
             setbacks: 0,
-            passed: Vec::new(),
             searched: f64::NEG_INFINITY,
         }
     }
@@ -116,7 +110,6 @@ impl Trip {
     pub(super) fn begin(&mut self, errand: Option<Errand>) {
         (self.state, self.errand, self.displaced) = (State::Unrouted(0), errand, 0);
         (self.nearest, self.setbacks) = (f64::INFINITY, 0);
-        self.passed.clear();
         self.admitted.clear();
     }
 
@@ -127,30 +120,14 @@ impl Trip {
         core::mem::replace(&mut self.state, State::Queued(visit, since))
     }
 
-    /// Whether its steps count as progress. They do while it has a way, unless it goes to and fro and comes no nearer.
+    /// Whether its steps count as progress. They do while it has a way, unless it keeps losing that without coming nearer.
     pub(super) fn makes_headway(&mut self) -> bool {
         let metres = self.to_go();
         let is_record = metres < self.nearest;
         if is_record {
             (self.nearest, self.setbacks) = (metres, 0);
-            self.passed.clear();
         }
-        self.note_tip();
-        let circles = self.setbacks > SETBACKS || self.passed.iter().any(|(_, returns)| *returns > SETBACKS);
-        is_record || !(circles || matches!(self.state, State::Unrouted(_)))
-    }
-
-    fn note_tip(&mut self) {
-        let tip = self.tip.point;
-        if self.stop().is_none() || self.passed.last().is_some_and(|(last, _)| *last == tip) {
-            return;
-        }
-        let known = self.passed.iter().position(|(point, _)| *point == tip);
-        let returns = known.map_or(0, |at| self.passed.remove(at).1 + 1);
-        if self.passed.len() == REMEMBERED {
-            self.passed.remove(0);
-        }
-        self.passed.push((tip, returns));
+        is_record || (self.setbacks <= SETBACKS && !matches!(self.state, State::Unrouted(_)))
     }
 
     pub(super) const fn aim(&self) -> Aim {
