@@ -91,6 +91,7 @@ FOREIGN = {
     "--locked",
     "--no-recreate",
     "--no-run",
+    "--nocapture",
     "--now",
     "--once",
     "--open",
