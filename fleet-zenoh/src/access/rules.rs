@@ -71,7 +71,6 @@ const SPEECH: &[&str] = &[
     "health/{id}/*",
     "app/{id}/**",
 ];
-const TOPICS: &[&str] = &["app/**"];
 const OWN: &[&str] = &["node/{id}/**", "probe/{id}/**"];
 
 /// What every node may.
@@ -88,8 +87,6 @@ const NODE: &[Grant] = &[
         &["alive/{id}/*", "offload/1/*/*/*/{id}"],
     ),
     from_it(WHO, ALIVE),
-    from_it(SUBSCRIBE, TOPICS),
-    to_it(PUT, TOPICS),
     to_it(PUT, OWN),
     to_it(SUBSCRIBE, FRAMES),
     to_it(TOKEN, ALIVE),
@@ -98,8 +95,8 @@ const NODE: &[Grant] = &[
 
 /// And a robot.
 const ROBOT: &[Grant] = &[
-    from_it(SUBSCRIBE, &["robots/**", "near/**"]),
-    to_it(PUT, &["robots/**", "near/**"]),
+    from_it(SUBSCRIBE, &["robots/**", "near/**", "app/**"]),
+    to_it(PUT, &["robots/**", "near/**", "app/**"]),
     to_it(QUERY, &["schedule/**"]),
     // All robots read the same map, so they share these rules.
     from_it(QUERY, &["map/**"]),
@@ -115,9 +112,9 @@ const ORCHESTRATOR: &[Grant] = &[
     to_it(EXCHANGE, &["plan/**"]),
     from_it(SUBSCRIBE, &["health/**"]),
     to_it(PUT, &["health/**"]),
-    from_it(SUBSCRIBE, &["near/**", "news/**", "current/**"]),
+    from_it(SUBSCRIBE, &["near/**", "news/**", "current/**", "app/**"]),
     from_it(ANSWER, &["ask/**", "map/**"]),
-    to_it(PUT, &["near/**", "news/**", "current/**"]),
+    to_it(PUT, &["near/**", "news/**", "current/**", "app/**"]),
     to_it(QUERY, &["ask/**", "map/**"]),
     // For the live page, orchestrators ask each other and the robots.
     from_it(QUERY, &["page/**", "schedule/**"]),
