@@ -91,7 +91,7 @@ impl Node {
         }
     }
 
-    /// `node` has shown its edition. Whoever has the later one tells it.
+    /// Sends `node` this node's edition if that is newer, and asks for `node`'s if it is older.
     pub(in crate::node) fn compare_editions(&mut self, node: NodeId, edition: u32) {
         let rotation = &self.extensions.rotation;
         if edition == self.config.edition

@@ -4,7 +4,7 @@
 //!   edition has one content, and any later leader takes the next step from there.
 //! - The first version only repeats the set of the settings. It records that all nodes have stated that they follow.
 //! - The second step waits until a majority of the old and of the new witnesses [agrees](Node::can_complete_change).
-//! - A node takes a later edition from whoever has one, and writes it into its journal. It may skip editions: a witness that
+//! - A node takes a newer edition from any node that it trusts, and writes it into its journal. It may skip editions: a witness that
 //!   has missed some is like one that has missed frames.
 //! - A robot that gets a seat learns from the others as a witness without memory does. One that loses its seat forgets.
 
