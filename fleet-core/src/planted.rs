@@ -126,6 +126,8 @@ pub enum Bug {
     IgnoreIntruder,
     /// A leader takes the next set of witnesses before a majority has stored it.
     EditionWithoutVote,
+    /// Between the two steps of a change, a majority of the old witnesses can write a document.
+    OldMajority,
 }
 
 impl Bug {
@@ -258,6 +260,7 @@ impl Bug {
             Bug::BelieveRestart => "believe-restart",
             Bug::IgnoreIntruder => "ignore-intruder",
             Bug::EditionWithoutVote => "edition-without-vote",
+            Bug::OldMajority => "old-majority",
             Bug::DriveUnsafe => "drive-unsafe",
             Bug::NoWayBack => "no-way-back",
             Bug::GrantBeforeStoring => "grant-before-storing",

@@ -89,10 +89,11 @@ impl Writes {
         let round = proposer.round.as_mut();
         let round = round.filter(|round| round.id == *id && round.proposal.is_none() == is_promise)?;
         round.votes.insert(from);
-        let is_majority = cx
-            .config
-            .quorum()
-            .is_majority(|witness| round.votes.contains(&witness));
+        let (quorum, has_voted) = (cx.config.quorum(), |witness| round.votes.contains(&witness));
+        let is_majority = match planted::is(Bug::OldMajority) {
+            true => quorum.is_majority_of_present(has_voted),
+            false => quorum.is_majority(has_voted),
+        };
         is_majority.then_some(proposer)
     }
 

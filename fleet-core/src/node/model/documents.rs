@@ -10,7 +10,7 @@ use super::world::{Content, Index, LEASE, Step, World, is_full};
 use crate::planted::Bug;
 use crate::store::{Outcome, StoreMessage};
 
-const FORK: &str = "C1: a version differs between nodes, or does not build on the one before";
+pub(super) const FORK: &str = "C1: a version differs between nodes, or does not build on the one before";
 const MISSING: &str = "C1: an acknowledged write is not in its version";
 const NOT_REFUSED: &str = "C1: a refused write is in the document";
 const OLDER: &str = "C2: a node that keeps its journal returns to an older version";
@@ -22,7 +22,7 @@ const EVERYWHERE: &str = "all nodes have the second version";
 
 /// Sets of letters have one bit for each.
 #[derive(Clone, Default, PartialEq, Hash, Debug)]
-struct Versions {
+pub(super) struct Versions {
     /// The latest version that any node has had.
     text: String,
     acknowledged: u32,

@@ -1,6 +1,5 @@
 //! Model checks of the store, of the leases of resources, of tasks with one id, and of the succession of witnesses:
-//! whole nodes, in every
-//! order of events in small worlds.
+//! whole nodes, in every order of events in small worlds.
 //!
 //! A frame that a world carries may arrive at any later moment, any number of times, or never. Between any two frames,
 //! a world may take the next step of one of its scripts: a command, a restart, the loss of a disk, or time that passes.

@@ -3,7 +3,6 @@
 use std::collections::VecDeque;
 use std::fmt::Debug;
 use std::hash::Hash;
-use std::marker::PhantomData;
 use std::sync::Mutex;
 
 use stateright::{Checker, HasDiscoveries, Model, Property};
@@ -39,10 +38,11 @@ pub(super) fn broken_by<H: History>(world: &World, bug: Bug) -> Option<&'static 
 
 /// Returns a broken promise, and the shortest way to it, without the quiet frames.
 fn search<H: History>(world: &World, bug: Option<Bug>) -> Option<(&'static str, Vec<String>)> {
+    let mut sets = Sets::new(Transitions::new(world, bug));
     let search = Search::<H> {
         world: world.clone(),
-        sets: Mutex::new(Sets::new(Transitions::new(world, bug))),
-        history: PhantomData,
+        first: State::after_prelude(world, &mut sets),
+        sets: Mutex::new(sets),
     };
     let checker = search.checker().finish_when(HasDiscoveries::AnyFailures);
     let checker = checker.threads(1).spawn_bfs().join();
@@ -68,7 +68,7 @@ fn search<H: History>(world: &World, bug: Option<Bug>) -> Option<(&'static str, 
 struct Search<H> {
     world: World,
     sets: Mutex<Sets>,
-    history: PhantomData<H>,
+    first: State<H>,
 }
 
 #[derive(Clone, Default, PartialEq, Hash, Debug)]
@@ -94,17 +94,7 @@ impl<H: History> Model for Search<H> {
     type Action = (Event, State<H>);
 
     fn init_states(&self) -> Vec<State<H>> {
-        let sets = &mut self.sets.lock().unwrap();
-        let machines = 0..self.world.nodes() as MachineId;
-        let mut state = State {
-            nodes: machines.map(|machine| sets.id([machine].into())).collect(),
-            steps: vec![0; self.world.scripts.len()],
-            ..State::default()
-        };
-        for step in [Step::Wait(0)].iter().chain(&self.world.prelude) {
-            state = state.step(*step, sets).remove(0);
-        }
-        vec![state.widened(sets)]
+        vec![self.first.clone()]
     }
 
     fn actions(&self, state: &State<H>, actions: &mut Vec<Self::Action>) {
@@ -146,6 +136,19 @@ impl<H: History> Model for Search<H> {
 }
 
 impl<H: History> State<H> {
+    fn after_prelude(world: &World, sets: &mut Sets) -> Self {
+        let machines = 0..world.nodes() as MachineId;
+        let mut state = State {
+            nodes: machines.map(|machine| sets.id([machine].into())).collect(),
+            steps: vec![0; world.scripts.len()],
+            ..State::default()
+        };
+        for step in [Step::Wait(0)].iter().chain(&world.prelude) {
+            state = state.step(*step, sets).remove(0);
+        }
+        state.widened(sets)
+    }
+
     /// Returns all states in which the step can end.
     fn step(mut self, step: Step, sets: &mut Sets) -> Vec<Self> {
         let mut states = match step {
@@ -158,6 +161,10 @@ impl<H: History> State<H> {
             Step::DropFrames => {
                 self.network.clear();
                 vec![self]
+            }
+            Step::Narrow(carries) => {
+                sets.transitions.narrow(carries);
+                self.step(Step::DropFrames, sets)
             }
         };
         states.iter_mut().for_each(|state| state.check(sets));

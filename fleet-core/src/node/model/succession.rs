@@ -1,23 +1,30 @@
-//! The promise W1 of a fleet that replaces its witnesses.
+//! The promise W1 of a fleet that replaces its witnesses, and C1 across the change.
 
+use super::documents::{FORK, Versions};
 use super::machine::View;
 use super::search::{History, assert_unbroken, broken_by};
-use super::world::Input::{self, HandOver, Restart};
-use super::world::Step::{At, Deliver, DropFrames, Wait};
+use super::world::Input::{self, HandOver, Restart, Write};
+use super::world::Step::{At, Deliver, DropFrames, Narrow, Wait};
 use super::world::{Content, Index, Step, World, id, is_full};
 use crate::planted::Bug;
 use crate::quorum::Quorum;
-use crate::store::StoreMessage;
+use crate::store::{Outcome, StoreMessage};
 
 const TWO_SETS: &str = "W1: two nodes have different witnesses under one edition";
 
 const FIRST_WINS: &str = "the proposal of the first witness wins";
 const SECOND_WINS: &str = "the proposal of the second witness wins";
+const WRITE_BETWEEN: &str = "a write succeeds between the steps";
+const WRITE_AFTER: &str = "the successor writes after the second step";
+const ALL_FOLLOW: &str = "all nodes have taken the second step";
 
 #[derive(Clone, Default, PartialEq, Hash, Debug)]
 struct Editions {
     /// Those after the first, in order.
     all: Vec<Quorum>,
+    versions: Versions,
+    /// Of each node: its edition, and whether its write has succeeded.
+    nodes: Vec<(u32, bool)>,
 }
 
 impl History for Editions {
@@ -32,7 +39,12 @@ impl History for Editions {
                 Err(place) => self.all.insert(place, quorum.clone()),
             }
         }
-        Ok(())
+        let progress = |node: &&View| {
+            let has_written = matches!(node.outcome, Some((_, Outcome::Committed(_))));
+            (node.witnesses.as_ref().map_or(0, Quorum::edition), has_written)
+        };
+        self.nodes = nodes.iter().map(progress).collect();
+        self.versions.check(nodes)
     }
 
     fn shows(&self, what: &str) -> bool {
@@ -44,6 +56,9 @@ impl History for Editions {
         match what {
             FIRST_WINS => has_chosen(3),
             SECOND_WINS => has_chosen(4),
+            WRITE_BETWEEN => self.nodes[2] == (2, true),
+            WRITE_AFTER => self.nodes[3] == (3, true),
+            ALL_FOLLOW => self.nodes.iter().all(|(edition, _)| *edition == 3),
             _ => unreachable!("{what}"),
         }
     }
@@ -95,9 +110,38 @@ fn two_leaders() -> World {
     }
 }
 
+/// Witness 2 leaves, and writes while leader 0 proposes the second step and restarts. Its successor 3 writes too, and does not ask it.
+fn second_step() -> World {
+    let all: &[&[Index]] = &[&[0, 1, 2, 3]];
+    let rounds = Narrow(|from, to, content| match content {
+        Content::Store(StoreMessage::Prepare { .. } | StoreMessage::Accept { .. }) => {
+            matches!((from, to), (0, 1) | (2, 1 | 3) | (3, 0))
+        }
+        Content::Store(StoreMessage::Promise { .. } | StoreMessage::Accepted { .. }) => true,
+        Content::Store(StoreMessage::Copy { .. }) => from == 0,
+        _ => false,
+    });
+    // After these seconds all witnesses agree to the second step, and the leader has not looked yet.
+    let between = talk(19, all);
+    World {
+        name: "the second step",
+        witnesses: 3,
+        robots: 1,
+        capacity: 0,
+        carries: |_, _, _| true,
+        prelude: [talk(8, all), vec![At(2, HandOver)], between, vec![rounds]].concat(),
+        scripts: vec![
+            vec![At(0, Input::Wait(1)), At(0, Restart)],
+            vec![At(2, Write('a'))],
+            vec![At(3, Write('b'))],
+        ],
+        shows: vec![WRITE_BETWEEN, WRITE_AFTER, ALL_FOLLOW],
+    }
+}
+
 #[test]
 fn no_order_of_events_breaks_a_promise() {
-    let mut worlds = vec![two_leaders()];
+    let mut worlds = vec![two_leaders(), second_step()];
     if is_full() {
         let mut world = two_leaders();
         world.scripts.push(vec![At(2, Restart)]);
@@ -107,9 +151,11 @@ fn no_order_of_events_breaks_a_promise() {
 }
 
 #[test]
-fn a_planted_bug_is_found() {
-    assert_eq!(
-        broken_by::<Editions>(&two_leaders(), Bug::EditionWithoutVote),
-        Some(TWO_SETS)
-    );
+fn planted_bugs_are_found() {
+    for (world, bug, promise) in [
+        (two_leaders(), Bug::EditionWithoutVote, TWO_SETS),
+        (second_step(), Bug::OldMajority, FORK),
+    ] {
+        assert_eq!(broken_by::<Editions>(&world, bug), Some(promise), "{bug:?}");
+    }
 }

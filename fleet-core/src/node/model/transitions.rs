@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use super::machine::{Frame, Machine, View, hash};
-use super::world::{Content, Index, Input, World};
+use super::world::{Carries, Content, Index, Input, World};
 use crate::planted::{self, Bug};
 use crate::sorted::SortedMap;
 
@@ -51,6 +51,16 @@ impl Transitions {
             transitions.machine_id(Box::new(Machine::new(node, world)));
         }
         transitions
+    }
+
+    /// From now on, the world carries only these frames.
+    pub(super) fn narrow(&mut self, carries: Carries) {
+        self.world.carries = carries;
+        self.frame_ids.clear();
+        for cached in &mut self.machines {
+            cached.heard.clear();
+            cached.taken.clear();
+        }
     }
 
     pub(super) fn view(&self, machine: MachineId) -> &View {

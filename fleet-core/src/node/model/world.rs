@@ -48,7 +48,12 @@ pub(super) enum Step {
     Deliver(&'static [Index]),
     /// No frame that was sent so far arrives any more.
     DropFrames,
+    /// In a prelude: the same, and of later frames only these arrive. A long prelude needs more kinds than a search can afford.
+    Narrow(Carries),
 }
+
+/// Whether a frame from the first node to the second can arrive.
+pub(super) type Carries = fn(Index, Index, &Content) -> bool;
 
 /// The content of a frame.
 #[derive(Debug)]
@@ -98,8 +103,7 @@ pub(super) struct World {
     pub(super) robots: usize,
     /// The capacity of the resource. With 0 the site has none.
     pub(super) capacity: u32,
-    /// Whether a frame from the first node to the second can arrive.
-    pub(super) carries: fn(Index, Index, &Content) -> bool,
+    pub(super) carries: Carries,
     /// What has happened before the search begins.
     pub(super) prelude: Vec<Step>,
     /// Each script keeps its own order. The search mixes them in every way.
