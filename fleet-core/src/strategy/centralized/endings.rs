@@ -4,11 +4,10 @@ use alloc::format;
 use alloc::string::ToString;
 
 use super::Coordinator;
-use super::timers::Timer;
+use super::timers::{Timer, next_multiple};
 use crate::context::Context;
 use crate::ids::TaskId;
 use crate::ledger::Phase;
-use crate::time::Time;
 
 impl Coordinator {
     /// A task is to end here.
@@ -93,10 +92,8 @@ impl Coordinator {
             );
         }
         if !facts.is_complete(task) {
-            // At whole multiples, so that looking twice sets no second timer.
-            let span = cx.config.reoffer.as_micros().max(1) as u64;
-            let next = (cx.now.time.as_micros() / span + 1).saturating_mul(span);
-            self.timers.set(Time::from_micros(next), Timer::Team(task));
+            self.timers
+                .set(next_multiple(cx.now.time, cx.config.reoffer), Timer::Team(task));
         }
     }
 }

@@ -3,7 +3,7 @@
 use alloc::vec::Vec;
 
 use super::Coordinator;
-use super::timers::Timer;
+use super::timers::{Timer, next_multiple};
 use crate::context::Context;
 use crate::epoch::Epoch;
 use crate::ids::{RobotId, TaskId};
@@ -170,9 +170,10 @@ impl Coordinator {
             return;
         };
         match grants_from {
-            Some(from) => self
-                .timers
-                .set(from.max(cx.now.time + cx.config.retry), Timer::Begin),
+            Some(from) => {
+                let at = next_multiple(cx.now.time, cx.config.retry);
+                self.timers.set(from.max(at), Timer::Begin);
+            }
             None => {
                 recall.over = true;
                 let tasks = self.facts.tasks.len();

@@ -1,5 +1,7 @@
 //! What a part of the coordinator looks at again later.
 
+use core::time::Duration;
+
 use crate::ids::{RobotId, TaskId};
 use crate::sorted::SortedSet;
 use crate::time::Time;
@@ -27,6 +29,12 @@ pub(super) enum Timer {
     Commitments,
     /// Offer a task again whose change has not come.
     Changing(TaskId),
+}
+
+/// The first whole multiple of `span` after `now`. With it, looking twice sets no second timer.
+pub(super) fn next_multiple(now: Time, span: Duration) -> Time {
+    let span = span.as_micros().max(1) as u64;
+    Time::from_micros((now.as_micros() / span + 1).saturating_mul(span))
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
