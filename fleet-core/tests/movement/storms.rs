@@ -108,6 +108,16 @@ fn robots_leave_a_dead_end_whose_door_holds_them_up() {
 }
 
 #[test]
+fn robots_that_make_way_for_each_other_in_turn_are_shown_as_blocked() {
+    let scale = Scale {
+        robots: 5,
+        tasks: 8,
+        ..SMALL
+    };
+    assert_eq!(FloorStorm::draw(46, scale).run(&mut ()).violation, None);
+}
+
+#[test]
 fn no_move_within_a_zone_is_planned_over_a_robot_that_stands_there() {
     // In the first the other robot stands on a vertex, in the second beside a lane.
     for (seed, strategy, among_robots) in [

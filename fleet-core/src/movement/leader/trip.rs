@@ -5,11 +5,16 @@ use alloc::vec::Vec;
 use super::layout::Gate;
 use crate::ids::RobotId;
 use crate::movement::table::Position;
+use crate::place::Point;
 use crate::task::Priority;
 use crate::time::Time;
 
 /// A robot that loses its way more often than this, and comes no nearer, only drives to and fro.
 const SETBACKS: u32 = 4;
+/// So does one that comes back to the same point more often than this.
+const RETURNS: u32 = 2;
+/// The points that a trip remembers for that.
+const REMEMBERED: usize = 64;
 
 /// Where a robot wants to be.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -85,6 +90,8 @@ pub(super) struct Trip {
     /// Its least distance from its stop, and how often it has lost its way since then.
     nearest: f64,
     setbacks: u32,
+    /// The ends of its steps since then, and how often it has come back to each. The latest is the last.
+    passed: Vec<(Point, u32)>,
     /// When a way was last searched.
     pub(super) searched: f64,
 }
@@ -103,6 +110,7 @@ impl Trip {
             queued_since: None,
             nearest: f64::INFINITY,
             setbacks: 0,
+            passed: Vec::new(),
             searched: f64::NEG_INFINITY,
         }
     }
@@ -110,6 +118,7 @@ impl Trip {
     pub(super) fn begin(&mut self, errand: Option<Errand>) {
         (self.state, self.errand, self.displaced) = (State::Unrouted(0), errand, 0);
         (self.nearest, self.setbacks) = (f64::INFINITY, 0);
+        self.passed.clear();
         self.admitted.clear();
     }
 
@@ -126,8 +135,23 @@ impl Trip {
         let is_record = metres < self.nearest;
         if is_record {
             (self.nearest, self.setbacks) = (metres, 0);
+            self.passed.clear();
         }
         is_record || (self.setbacks <= SETBACKS && !matches!(self.state, State::Unrouted(_)))
+    }
+
+    /// It has driven a step to `point`. Returns whether that is progress, for it and for robots that wait behind it.
+    pub(super) fn note_step(&mut self, point: Point) -> bool {
+        if self.stop().is_none() {
+            return true;
+        }
+        let known = self.passed.iter().position(|(passed, _)| *passed == point);
+        let returns = known.map_or(0, |at| self.passed.remove(at).1.saturating_add(1));
+        if self.passed.len() == REMEMBERED {
+            self.passed.remove(0);
+        }
+        self.passed.push((point, returns));
+        returns <= RETURNS
     }
 
     pub(super) const fn aim(&self) -> Aim {

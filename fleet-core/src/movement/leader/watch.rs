@@ -105,14 +105,13 @@ impl Watch {
         if let Some(run) = run.filter(|_| has_stopped) {
             body.gait.learn(run.angle, time - run.due);
         }
-        (body.set_out, self.got_on) = (
-            if has_stopped {
-                time
-            } else {
-                time - body.gait.stop / 2.0
-            },
-            time,
-        );
+        body.set_out = match has_stopped {
+            true => time,
+            false => time - body.gait.stop / 2.0,
+        };
+        if router.trips[slot].note_step(driven.step.end.point) {
+            self.got_on = time;
+        }
     }
 
     /// Books the steps of a base that has changed. The planned moves stay if the robot is still on its way.
