@@ -309,7 +309,7 @@ pub enum Event {
     /// The fleet has taken a step in [replacing](crate::Succession) a witness, and this node goes by that from now on.
     Witnesses(crate::edition::Edition),
     /// These witnesses have been silent for so long that the fleet would [replace](crate::Succession) them, but it needs a
-    /// majority for that. Unless only this node is cut off, a person must bring enough of them back.
+    /// majority for that, whose members have their memory. Unless only this node is cut off, a person must bring enough of them back.
     MajorityLost(Vec<NodeId>),
     /// Another node has [sent](crate::Node::send_message) this to the application.
     #[non_exhaustive]

@@ -229,6 +229,39 @@ fn a_majority_that_is_lost_at_once_needs_a_person_and_the_fleet_says_so() {
 }
 
 #[test]
+fn a_successor_that_restarts_before_it_has_learnt_needs_all_others_and_the_fleet_says_so() {
+    let mut fleet = Fleet::new().with_robots(5);
+    fleet.node(1).hand_over();
+    let has_begun = |node: &mut Node, _| (node.config().edition == 2).then_some(());
+    fleet.ask(1, has_begun).unwrap();
+    fleet.kill(3);
+    fleet.start(4);
+    fleet.run(60);
+    assert!(fleet.events.contains(&(2, Event::MajorityLost(vec![id(3)]))));
+    fleet.start(3);
+    fleet.run(40);
+    assert_eq!(fleet.witnesses(5), [2, 3, 4]);
+    assert!(fleet.does_task(5, 1));
+}
+
+#[test]
+fn a_witness_that_waits_for_its_memory_does_not_wake_ever_more_often() {
+    let mut fleet = Fleet::new().with_robots(1);
+    let (mut now, node) = (fleet.now, fleet.node(1));
+    for _ in 0..5_000 {
+        now = now + Duration::from_micros(9_973);
+        node.handle_timeout(now, &mut Euclidean);
+    }
+    assert!(node.takes_part() && !node.is_ready());
+    let (until, mut wakes) = (now + Duration::from_secs(10), 0);
+    while let Some(at) = node.poll_timeout().filter(|at| *at < until && wakes < 1_000) {
+        node.handle_timeout(at, &mut Euclidean);
+        wakes += 1;
+    }
+    assert!(wakes < 200, "{wakes}");
+}
+
+#[test]
 fn a_fleet_starts_whose_witnesses_hear_each_other_only_through_one() {
     let mut fleet = Fleet::new();
     fleet.is_linked = Box::new(|from, to| (from, to) != (1, 3) && (from, to) != (3, 1));

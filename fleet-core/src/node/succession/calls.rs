@@ -3,7 +3,7 @@
 use alloc::vec::Vec;
 
 use super::message::{State, SuccessionMessage, Wish, from_document, to_document};
-use super::rotation::{SELDOM, View};
+use super::rotation::{Majority, SELDOM, View};
 use super::rules::Succession;
 use crate::agreement;
 use crate::edition::Edition;
@@ -134,11 +134,17 @@ impl Node {
         }
         self.ask_for_states(now);
         self.send_state(now);
-        let (silent, has_majority) = (Vec::from_iter(self.silent_witnesses()), self.hears_majority());
+        let silent = Vec::from_iter(self.silent_witnesses());
+        let lacks_quorum = |view: View<'_>| !view.coordinator.witness().has_quorum(now);
+        let majority = match self.hears_majority() {
+            false => Majority::Unheard,
+            true if !silent.is_empty() && self.view(now).is_some_and(lacks_quorum) => Majority::Waits,
+            true => Majority::Works,
+        };
         if self
             .extensions
             .rotation
-            .watch(&silent, has_majority, now, &self.config)
+            .watch(&silent, majority, now, &self.config)
         {
             self.out.event(Event::MajorityLost(silent));
         }

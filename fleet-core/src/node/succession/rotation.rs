@@ -44,8 +44,17 @@ pub(in crate::node) struct Rotation {
     states: SortedMap<NodeId, (Time, State)>,
     /// Since when each witness is silent, while this node hears a majority.
     silent: SortedMap<NodeId, Time>,
-    /// Since when it hears none, and whether people know.
+    /// Since when it has none that can decide, and whether people know.
     alone: Option<(Time, bool)>,
+}
+
+/// Whether a node has a majority of the witnesses.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Majority {
+    Works,
+    /// It is heard, but one of its members waits for its memory, which a silent witness must help to restore.
+    Waits,
+    Unheard,
 }
 
 /// What a witness knows besides.
@@ -90,21 +99,28 @@ impl Rotation {
     pub(super) fn watch(
         &mut self,
         silent: &[NodeId],
-        has_majority: bool,
+        majority: Majority,
         now: Time,
         config: &Config,
     ) -> bool {
         // After an outage, each witness has the whole time again.
-        self.silent
-            .retain(|witness, _| has_majority && silent.contains(witness));
-        if has_majority {
-            for witness in silent {
-                self.silent.entry(*witness).or_insert(now);
-            }
-            self.alone = None;
-            return false;
+        let silent = if majority == Majority::Unheard {
+            &[]
+        } else {
+            silent
+        };
+        self.silent.retain(|witness, _| silent.contains(witness));
+        for witness in silent {
+            self.silent.entry(*witness).or_insert(now);
         }
-        let patience = self.patience(config);
+        let patience = match majority {
+            Majority::Works => {
+                self.alone = None;
+                return false;
+            }
+            Majority::Waits => self.patience_for_memory(config),
+            Majority::Unheard => self.patience(config),
+        };
         let (since, is_told) = self.alone.get_or_insert((now, false));
         now.since(*since) >= patience && !core::mem::replace(is_told, true)
     }
@@ -152,7 +168,7 @@ impl Rotation {
             .filter(|node| !present.witnesses.contains(node));
         // A successor that never gets ready is made a witness all the same, and is the next one to be replaced.
         let has_waited = new.all(|node| agrees(*node) && self.is_ready(*node, view))
-            || now.since(self.since) >= patience.max(view.config.lease.guard() * 3);
+            || now.since(self.since) >= self.patience_for_memory(view.config);
         let is_due = present.quorum().is_majority(agrees) && has_waited;
         present.completed().filter(|_| is_due)
     }
@@ -192,6 +208,11 @@ impl Rotation {
     fn state_of(&self, node: NodeId, edition: u32) -> Option<&State> {
         let state = self.states.get(&node).map(|(_, state)| state);
         state.filter(|state| state.edition == edition)
+    }
+
+    /// A witness asks for its memory only when all leases from before have run out.
+    fn patience_for_memory(&self, config: &Config) -> Duration {
+        self.patience(config).max(config.lease.guard() * 3)
     }
 
     fn patience(&self, config: &Config) -> Duration {

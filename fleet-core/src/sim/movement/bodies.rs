@@ -41,6 +41,11 @@ impl Bodies {
         self.lost.entry(slot).or_insert(now);
     }
 
+    /// Takes back the loss of a node, unless people have removed its body. Returns whether it did so.
+    pub(in crate::sim) fn bring_back(&mut self, slot: usize) -> bool {
+        !self.removed.contains(&slot) && self.lost.remove(&slot).is_some()
+    }
+
     /// The body may have begun to move in another way.
     pub(in crate::sim) fn see(&mut self, slot: usize, now: Time, body: &Body) {
         if let Some(counter) = self.counter.as_mut().filter(|_| !self.removed.contains(&slot)) {

@@ -5,6 +5,7 @@ use std::time::Duration;
 use crate::edition::Edition;
 use crate::ids::NodeId;
 use crate::sim::draw::Random;
+use crate::sim::happening::Observer;
 use crate::sim::mishap::Trouble;
 use crate::sim::world::Sim;
 use crate::sorted::{SortedMap, SortedSet};
@@ -80,6 +81,31 @@ impl Sim {
         state.editions.insert(edition.number, edition.clone());
     }
 
+    /// A successor that restarts before it has learnt from the others is a witness without memory. If a witness that was to
+    /// stay is lost as well, the new set has no majority. So a person starts that witness again.
+    pub(super) fn restore_majority(&mut self, observer: &mut dyn Observer) {
+        let Some(edition) = self.succession.editions.values().next_back() else {
+            return;
+        };
+        let (staying, new): (Vec<NodeId>, Vec<NodeId>) = edition
+            .successors
+            .iter()
+            .partition(|node| edition.witnesses.contains(node));
+        let is_blank = |node: &NodeId| {
+            let node = &self.slots[self.index[node]].node;
+            Some(node.boot()) != edition.offered_boot && !node.is_ready()
+        };
+        if !new.iter().any(is_blank) {
+            return;
+        }
+        for node in staying {
+            let slot = self.index[&node];
+            if self.floor.bring_back(slot) {
+                self.restart(slot, true, observer);
+            }
+        }
+    }
+
     /// A node is lost for good, or loses its memory, only while all other witnesses are whole.
     pub(in crate::sim) fn bearable_in_succession(&mut self, slot: usize, what: Trouble) -> Trouble {
         let (Trouble::Crash { restart, memory }, Some(storm)) = (what, &mut self.succession.storm) else {
@@ -93,7 +119,8 @@ impl Sim {
             let place = &self.slots[other];
             let is_gone = storm.lost.contains(&other) || place.body.as_ref().is_some_and(|it| it.is_empty());
             match self.witnesses.contains(&other) {
-                true => !is_gone && place.node.is_ready(),
+                // One that is down may have died before its memory was on its disk.
+                true => !is_gone && place.up && place.node.is_ready(),
                 false => !place.node.lacks_memory(),
             }
         };

@@ -61,6 +61,7 @@ impl Sim {
         if let Err(what) = self.check_document(&mut storm) {
             self.succession.broken = Some(("C1", what));
         }
+        self.restore_majority(observer);
         let witness = self.witnesses[storm.random.below(self.witnesses.len() as u32) as usize];
         if storm.write.is_none() && self.now < storm.calm {
             storm.write = self.write_letter(witness, storm.random.below(256) as u8, observer);
