@@ -2,7 +2,7 @@
 
 use fleet_core::orders::Rights;
 use fleet_core::sim::Sim;
-use fleet_core::{CutOff, Succession};
+use fleet_core::{CutOff, NodeId, Succession};
 
 use super::document::Document;
 use super::keys::File;
@@ -24,14 +24,20 @@ pub(super) struct Autonomy {
 }
 
 impl Autonomy {
-    pub(super) fn read(file: &File, names: &Names<'_>, document: &Document<'_>) -> Result<Self, Wrong> {
+    pub(super) fn read(
+        file: &File,
+        first: &[NodeId],
+        names: &Names<'_>,
+        document: &Document<'_>,
+    ) -> Result<Self, Wrong> {
         let (table, mut succession) = (&file.succession, Succession::default());
         if let Some(after) = table.after {
             succession = succession.after(values::seconds("succession.after", after)?);
         }
         if let Some(among) = &table.among {
             let robot = |name: &String| names.robot("succession.among", name).map(|robot| robot.node());
-            succession = succession.among(among.iter().map(robot).collect::<Result<Vec<_>, _>>()?);
+            let named = among.iter().map(robot).collect::<Result<Vec<_>, _>>()?;
+            succession = succession.among(first.iter().copied().chain(named));
         }
         let link = match file
             .network

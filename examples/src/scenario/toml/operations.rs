@@ -67,7 +67,9 @@ impl Operations {
             vehicles.check(&file, scenario, site).map(|()| vehicles)
         });
         let vehicles = vehicles.transpose().map_err(|wrong| document.wrong(wrong))?;
-        let autonomy = Autonomy::read(&file, &names, &document).map_err(|wrong| document.wrong(wrong))?;
+        let first = &scenario.deployment.config.witnesses;
+        let autonomy =
+            Autonomy::read(&file, first, &names, &document).map_err(|wrong| document.wrong(wrong))?;
         let mut changes = Vec::new();
         for (k, table) in file.settings.into_iter().enumerate() {
             let key = format!("settings[{k}]");
