@@ -11,7 +11,7 @@ fn resolve(page: &str, version: &str) -> Output {
     let page = fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("..").join(page)).unwrap();
     let patch = page
         .lines()
-        .find(|line| line.starts_with("zenoh-link-tls = "))
+        .find(|line| line.starts_with("zenoh-link-tls = { path = "))
         .unwrap();
     let root = folder("tls-patch");
     let package = |path: &str, manifest: String| {
