@@ -1,6 +1,6 @@
 //! Frames and time go into a node, and its outputs come out.
 
-use super::enter::Form;
+use super::introduce::Form;
 use super::link::pieces;
 use super::recording::Input;
 use super::{Node, observer, requests, short_introduction, succession};

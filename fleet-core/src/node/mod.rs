@@ -34,6 +34,7 @@ pub(crate) mod halts;
 mod health;
 mod hearing;
 mod input;
+mod introduce;
 pub(crate) mod link;
 mod mode;
 mod movement;
