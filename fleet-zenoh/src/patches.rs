@@ -8,26 +8,29 @@ const TCP: &str = "this build lacks the fix for TCP links, so one lost link can 
 const TLS: &str = "this build lacks the fix for TLS links, and can crash: install from a checkout, or take its \
                    fleet-zenoh/link-tls as zenoh-link-tls with [patch.crates-io]";
 
-/// Says once in the life of the process what links over TCP lack.
-pub(crate) fn report_for_tcp() {
-    static SAID: Once = Once::new();
-    if !crate::tcp_fix::has_tcp_fix() {
-        SAID.call_once(|| match tracing::enabled!(tracing::Level::WARN) {
-            true => tracing::warn!("{TCP}"),
-            false => eprintln!("fleet-zenoh: {TCP}"),
+/// Logs `text` once in the life of the process. Where nothing takes the log, it goes to standard error.
+macro_rules! say_once {
+    ($level:ident, $text:expr) => {{
+        static SAID: Once = Once::new();
+        SAID.call_once(|| match tracing::enabled!(tracing::Level::$level) {
+            true => tracing::event!(tracing::Level::$level, "{}", $text),
+            false => eprintln!("fleet-zenoh: {}", $text),
         });
+    }};
+}
+
+/// Says what links over TCP lack.
+pub(crate) fn report_for_tcp() {
+    if !crate::tcp_fix::has_tcp_fix() {
+        say_once!(WARN, TCP);
     }
 }
 
-/// The same for links over TLS.
+/// Says what links over TLS lack.
 #[cfg(feature = "tls")]
 pub(crate) fn report_for_tls() {
-    static SAID: Once = Once::new();
     if !crate::tls_fix::has_tls_fix() {
-        SAID.call_once(|| match tracing::enabled!(tracing::Level::ERROR) {
-            true => tracing::error!("{TLS}"),
-            false => eprintln!("fleet-zenoh: {TLS}"),
-        });
+        say_once!(ERROR, TLS);
     }
 }
 

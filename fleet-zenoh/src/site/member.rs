@@ -63,10 +63,8 @@ pub struct Member<B: Body> {
     calendar: Calendar,
     network: Network,
     drain_within: Duration,
-    /// When the robot must give back the task in hand. `None` until it drains.
-    deadline: Option<Time>,
-    /// Until when a witness that drains waits for its successor.
-    handover: Time,
+    /// When the robot began to drain.
+    draining: Option<Time>,
     failure: Option<String>,
     /// When the robot last warned that its body has left its granted floor.
     strayed: Option<Time>,
@@ -89,8 +87,7 @@ impl<B: Body> Member<B> {
             calendar: Calendar::default(),
             network,
             drain_within,
-            deadline: None,
-            handover: Time::ZERO,
+            draining: None,
             failure: None,
             strayed: None,
         }
@@ -136,10 +133,10 @@ impl<B: Body> Member<B> {
     ///
     /// Returns how many tasks it gave back at once. Returns `None`, and does nothing, if the robot drains already.
     pub fn drain(&mut self) -> Option<usize> {
-        if self.deadline.is_some() {
+        if self.draining.is_some() {
             return None;
         }
-        (self.deadline, self.handover) = (Some(self.now() + self.drain_within), self.now() + HANDOVER);
+        self.draining = Some(self.now());
         Some(self.give_back_what_waits())
     }
 
@@ -280,18 +277,18 @@ impl<B: Body> Member<B> {
 
     /// Takes the next step of leaving, and returns whether it was the last.
     fn has_drained(&mut self) -> bool {
-        let Some(deadline) = self.deadline else {
+        let Some(since) = self.draining else {
             return false;
         };
         // The node refuses to give back a task that is not granted yet, so the robot tries again.
         self.give_back_what_waits();
-        let now = self.now();
+        let (now, deadline) = (self.now(), since + self.drain_within);
         if now >= deadline {
             self.executor.give_back();
         }
         let is_handing_over = |turn: &mut Turn<'_>| turn.node.is_handing_over(turn.now);
         let is_free = (self.task().is_none() && self.is_clear()) || now >= deadline + NOTED;
-        is_free && (now >= self.handover || self.node().with_turn(is_handing_over) != Some(true))
+        is_free && (now >= since + HANDOVER || self.node().with_turn(is_handing_over) != Some(true))
     }
 
     fn give_back_what_waits(&mut self) -> usize {
