@@ -262,6 +262,31 @@ fn a_witness_that_waits_for_its_memory_does_not_wake_ever_more_often() {
 }
 
 #[test]
+fn a_former_witness_takes_no_halts_of_others_from_a_late_frame() {
+    let mut fleet = Fleet::new().with_robots(5);
+    fleet.node(1).hand_over();
+    fleet.run(30);
+    let halt = Command::Halt(Halt::of_robots([RobotId::from_u128(5)]));
+    fleet.order(5, &Order::new(1, halt));
+    let has_halts = |frame: &[u8]| frame.windows(16).any(|name| name == b"fleet-core/halts");
+    let now = fleet.now;
+    let copies = Vec::from_iter(
+        fleet
+            .sent
+            .clone()
+            .into_iter()
+            .filter(|(_, it)| has_halts(&it.frame)),
+    );
+    assert!(!copies.is_empty());
+    for (from, copy) in copies {
+        fleet
+            .node(1)
+            .handle_frame(now, id(from), &copy.frame, &mut Euclidean);
+    }
+    assert_eq!((fleet.node(1).halts().len(), fleet.node(2).halts().len()), (0, 1));
+}
+
+#[test]
 fn a_fleet_starts_whose_witnesses_hear_each_other_only_through_one() {
     let mut fleet = Fleet::new();
     fleet.is_linked = Box::new(|from, to| (from, to) != (1, 3) && (from, to) != (3, 1));
