@@ -20,6 +20,8 @@ pub(crate) struct Open {
     stored: Time,
     /// The nodes that are known to have it, with their restart counts.
     holders: SortedMap<NodeId, u32>,
+    /// The same for those that have it as witnesses. A robot that gets a seat begins with none, not even its own.
+    witnesses: SortedMap<NodeId, u32>,
     /// Since when the robot is heard, does not claim the task, and reports nothing new.
     pub(crate) unclaimed: Option<Time>,
     /// Whether people were told since then that the task waits for them.
@@ -144,6 +146,7 @@ impl Commitments {
             commitment: joined.clone(),
             stored: now,
             holders: SortedMap::new(),
+            witnesses: SortedMap::new(),
             unclaimed: None,
             is_told: false,
             stranded: 0,
@@ -160,6 +163,19 @@ impl Commitments {
             let known = open.holders.entry(node).or_default();
             *known = boot.max(*known);
         }
+    }
+
+    pub(crate) fn note_witness(&mut self, key: Key, witness: NodeId, boot: u32) {
+        if let Some(open) = self.open.get_mut(&key) {
+            let known = open.witnesses.entry(witness).or_default();
+            *known = boot.max(*known);
+        }
+    }
+
+    /// Forgets what other witnesses have. One that gets a seat again has lost all, under the same restart count.
+    pub(crate) fn forget_witnesses(&mut self) {
+        self.recovering.clear();
+        self.open.values_mut().for_each(|open| open.witnesses.clear());
     }
 
     /// Forgets what has been over for `remember`, unless it still `is_needed`.
@@ -187,12 +203,50 @@ impl Commitments {
         }
         // Later commitments do not count, or a busy fleet would never be copied.
         let (boot, since) = *asks;
-        let lacks =
-            |open: &Open| open.commitment.bars() && open.stored <= since && !open.is_known_to(witness, boot);
+        let lacks = |open: &Open| {
+            open.commitment.bars() && open.stored <= since && open.witnesses.get(&witness) != Some(&boot)
+        };
         !self.open.values().any(lacks)
     }
 }
 
 fn first_key(task: TaskId) -> Key {
     (Some(task), RobotId::default(), UtcTime::from_micros(i64::MIN))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::epoch::Epoch;
+    use crate::ledger::commitment::WorkReport;
+    use crate::place::Place;
+
+    #[test]
+    fn a_witness_gets_its_memory_only_when_it_has_the_commitments_in_its_present_seat() {
+        let (robot, now) = (RobotId::from_u128(4), Time::ZERO);
+        let key = (Some(TaskId::from_u128(1)), robot, UtcTime::from_micros(0));
+        let commitment = Commitment {
+            key,
+            report: WorkReport {
+                version: (1, 1),
+                epoch: Epoch::ZERO,
+                stops_done: 1,
+                load: Default::default(),
+                work: None,
+                bars: true,
+                left: None,
+            },
+            seen: (key.2, Place::at(0.0, 0.0)),
+            is_released: false,
+            is_cleared: false,
+        };
+        let mut stored = Commitments::default();
+        stored.join(&commitment, now);
+        stored.note_holder(key, robot.node(), 1);
+        assert!(!stored.lets_recover(robot.node(), 1, now));
+        stored.note_witness(key, robot.node(), 1);
+        assert!(stored.lets_recover(robot.node(), 1, now));
+        stored.forget_witnesses();
+        assert!(!stored.lets_recover(robot.node(), 1, now));
+    }
 }

@@ -23,6 +23,11 @@ impl Node {
         } else if let Some(coordinator) = &mut self.coordinator {
             coordinator.change_quorum(quorum.clone(), now);
         }
+        // In the editions that this node has missed, a witness may have left and come back without its memory.
+        let is_next = edition.number.checked_sub(1) == Some(before.number);
+        self.extensions
+            .store
+            .keep_peers(|witness| is_next && edition.names(witness));
         for witness in quorum.all().iter().filter(|witness| !before.names(**witness)) {
             self.hearing.expect(*witness, now);
         }

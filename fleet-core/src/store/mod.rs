@@ -179,8 +179,9 @@ impl Store {
                 self.on_promise(from, &round, accepted, cx)
             }
             StoreMessage::Accepted { round } if votes_in(&round) => self.on_accepted(from, &round, cx),
-            // A late copy for a former witness. Nobody would tell it when these halts end.
-            StoreMessage::Copy { name, .. } if name == HALTS && host.is_robot && !host.is_witness => {}
+            // A late copy for a former witness. Nobody would tell it of later versions.
+            StoreMessage::Copy { name, .. }
+                if host.is_robot && !host.is_witness && !name.starts_with(SHARED) => {}
             StoreMessage::Copy { name, change } => self.merge(&name, change, cx),
             StoreMessage::Summary { boot, marks } if host.is_witness => {
                 self.on_summary(from, boot, marks, cx)

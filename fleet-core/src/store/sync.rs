@@ -53,8 +53,7 @@ impl Store {
             .is_none_or(|(edition, _)| *edition != config.edition)
         {
             peers.handover = Some((config.edition, marks.clone()));
-            peers.summaries.retain(|witness, _| config.is_witness(*witness));
-            peers.recovering.retain(|witness, _| config.is_witness(*witness));
+            self.keep_peers(|witness| config.is_witness(witness));
         }
         send_to_witnesses(
             &StoreMessage::Summary {
@@ -63,6 +62,12 @@ impl Store {
             },
             cx,
         );
+    }
+
+    /// Forgets what all other witnesses have said, but those that have kept their seats.
+    pub(crate) fn keep_peers(&mut self, has_kept_seat: impl Fn(NodeId) -> bool) {
+        self.peers.summaries.retain(|witness, _| has_kept_seat(*witness));
+        self.peers.recovering.retain(|witness, _| has_kept_seat(*witness));
     }
 
     pub(super) fn on_summary(&mut self, from: NodeId, boot: u32, marks: Summary, cx: &mut Context<'_>) {

@@ -262,20 +262,27 @@ fn a_witness_that_waits_for_its_memory_does_not_wake_ever_more_often() {
 }
 
 #[test]
-fn a_former_witness_takes_no_halts_of_others_from_a_late_frame() {
+fn a_former_witness_takes_no_halts_or_documents_from_a_late_frame() {
     let mut fleet = Fleet::new().with_robots(5);
     fleet.node(1).hand_over();
     fleet.run(30);
     let halt = Command::Halt(Halt::of_robots([RobotId::from_u128(5)]));
     fleet.order(5, &Order::new(1, halt));
-    let has_halts = |frame: &[u8]| frame.windows(16).any(|name| name == b"fleet-core/halts");
+    let now = fleet.now;
+    let write = fleet
+        .node(2)
+        .write_document(now, "doors", 0, vec![1], &mut Euclidean);
+    fleet
+        .ask(2, |node, _| node.write_outcome(write.clone().unwrap()))
+        .unwrap();
+    let is_copy = |frame: &[u8]| frame.windows(5).any(|name| name == b"halts" || name == b"doors");
     let now = fleet.now;
     let copies = Vec::from_iter(
         fleet
             .sent
             .clone()
             .into_iter()
-            .filter(|(_, it)| has_halts(&it.frame)),
+            .filter(|(_, it)| is_copy(&it.frame)),
     );
     assert!(!copies.is_empty());
     for (from, copy) in copies {
@@ -284,6 +291,20 @@ fn a_former_witness_takes_no_halts_of_others_from_a_late_frame() {
             .handle_frame(now, id(from), &copy.frame, &mut Euclidean);
     }
     assert_eq!((fleet.node(1).halts().len(), fleet.node(2).halts().len()), (0, 1));
+    assert!(fleet.node(1).document("doors").is_none() && fleet.node(2).document("doors").is_some());
+}
+
+#[test]
+fn a_former_witness_gets_no_seat_while_its_old_frames_may_be_under_way() {
+    let mut fleet = Fleet::new().with_robots(4);
+    fleet.is_linked = Box::new(|from, to| from != 1 && to != 1);
+    fleet.run(60);
+    fleet.is_linked = Box::new(|_, _| true);
+    fleet.node(2).hand_over();
+    fleet.run(25);
+    assert_eq!(fleet.witnesses(1), [2, 3, 4]);
+    fleet.run(30);
+    assert_eq!(fleet.witnesses(1), [3, 4, 1]);
 }
 
 #[test]

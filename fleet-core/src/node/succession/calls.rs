@@ -203,7 +203,7 @@ impl Node {
         let heard = quorum.all().len() - self.silent_witnesses().count().min(quorum.all().len());
         let neighbours = self.distributed.as_ref().map_or(0, Distributed::neighbour_count);
         let rotation = &mut self.extensions.rotation;
-        let is_willing = self.robot.is_some() && rotation.rules.as_ref().is_some_and(|it| !it.is_unwilling);
+        let is_willing = self.robot.is_some() && rotation.offers_seat(now, config);
         // If the whole fleet stops, the robots must take back their offers before a witness asks for one.
         let was_leaving = core::mem::replace(&mut rotation.was_leaving, rotation.is_leaving);
         let leaves = rotation.is_leaving && (was_leaving || !config.is_witness(self.id));

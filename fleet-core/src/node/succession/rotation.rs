@@ -79,6 +79,13 @@ impl Rotation {
         self.rules.is_some() && (is_witness || self.is_asked || self.edition.is_some())
     }
 
+    /// Whether this robot would take a seat. After it has given one up, it waits until its frames from there are gone:
+    /// they say that it has what it has forgotten since.
+    pub(super) fn offers_seat(&self, now: Time, config: &Config) -> bool {
+        let is_long_ago = |at: Time| now.since(at) >= self.patience_for_memory(config);
+        self.rules.as_ref().is_some_and(|rules| !rules.is_unwilling) && self.retired.is_none_or(is_long_ago)
+    }
+
     pub(super) fn note_state(&mut self, from: NodeId, state: State, now: Time, config: &Config) {
         let is_gone = |at: Time| now.since(at) > config.heartbeat * SELDOM * 4;
         if self.states.len() >= config.limits.robots.min(1_024) {

@@ -41,6 +41,10 @@ impl Bodies {
         self.lost.entry(slot).or_insert(now);
     }
 
+    pub(in crate::sim) fn is_lost(&self, slot: usize) -> bool {
+        self.lost.contains_key(&slot)
+    }
+
     /// Takes back the loss of a node, unless people have removed its body. Returns whether it did so.
     pub(in crate::sim) fn bring_back(&mut self, slot: usize) -> bool {
         !self.removed.contains(&slot) && self.lost.remove(&slot).is_some()

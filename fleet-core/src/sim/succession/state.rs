@@ -81,26 +81,24 @@ impl Sim {
         state.editions.insert(edition.number, edition.clone());
     }
 
-    /// A successor that restarts before it has learnt from the others is a witness without memory. If a witness that was to
-    /// stay is lost as well, the new set has no majority. So a person starts that witness again.
+    /// A witness without memory needs all others. It may be a successor that has restarted before it had learnt from them.
+    /// If the rest has no majority, the fleet needs a person, who starts the lost witnesses again.
     pub(super) fn restore_majority(&mut self, observer: &mut dyn Observer) {
-        let Some(edition) = self.succession.editions.values().next_back() else {
-            return;
+        let latest = self.succession.editions.values().next_back();
+        let edition = latest.cloned().unwrap_or_else(|| self.config.witness_set());
+        let can_vote = |witness: NodeId| {
+            let slot = self.index[&witness];
+            let node = &self.slots[slot].node;
+            let is_newcomer =
+                !edition.witnesses.contains(&witness) && Some(node.boot()) == edition.offered_boot;
+            !self.floor.is_lost(slot) && (is_newcomer || !node.lacks_memory())
         };
-        let (staying, new): (Vec<NodeId>, Vec<NodeId>) = edition
-            .successors
-            .iter()
-            .partition(|node| edition.witnesses.contains(node));
-        let is_blank = |node: &NodeId| {
-            let node = &self.slots[self.index[node]].node;
-            Some(node.boot()) != edition.offered_boot && !node.is_ready()
-        };
-        if !new.iter().any(is_blank) {
+        if edition.quorum().is_majority(can_vote) {
             return;
         }
-        for node in staying {
-            let slot = self.index[&node];
-            if self.floor.bring_back(slot) {
+        for slot in self.witnesses.clone() {
+            let is_flat = self.slots[slot].body.as_ref().is_some_and(|it| it.is_empty());
+            if !is_flat && self.floor.bring_back(slot) {
                 self.restart(slot, true, observer);
             }
         }

@@ -43,6 +43,9 @@ impl Coordinator {
             }
             CommitmentMessage::Share { boot, commitments } if cx.config.is_witness(from) => {
                 self.store_all(from, boot, &commitments, cx);
+                for commitment in commitments.iter().filter(|it| it.is_valid()) {
+                    self.facts.commitments.note_witness(commitment.key, from, boot);
+                }
                 // The others are shared with each heartbeat.
                 let is_news = |theirs: &Commitment| {
                     let mine = self.facts.commitments.get(theirs.key)?;

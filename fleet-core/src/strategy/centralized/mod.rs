@@ -295,6 +295,7 @@ impl Coordinator {
 
     pub(crate) fn change_quorum(&mut self, quorum: Quorum, now: Time) {
         self.facts.witness.change_quorum(quorum, now);
+        self.facts.commitments.forget_witnesses();
     }
 
     pub(crate) fn can_complete_change(&self, now: Time) -> bool {
