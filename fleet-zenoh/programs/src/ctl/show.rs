@@ -213,7 +213,7 @@ pub(super) fn status(statuses: &[Received<Status>], json: bool) -> Result<(), Fa
         let so = if is_stale {
             ". Without a majority, this status may be out of date"
         } else {
-            ""
+            ". If that lasts, start it again, or a robot that may take its place: see succession.among"
         };
         outln!("not heard: {}{so}", best.misses.join(", "));
     }

@@ -92,6 +92,24 @@ impl Context {
         self.ask(|turn| turn.node.is_observer())
     }
 
+    /// The answer to what only the orchestrator that leads can do. It is final at an observer of robots that lead themselves.
+    pub(super) fn not_leading(&self) -> Refusal {
+        let has_no_server = |turn: &mut Turn<'_>| {
+            let leader = turn.node.leader().filter(|_| turn.node.is_observer());
+            turn.node
+                .members()
+                .any(|member| Some(member.robot().id().node()) == leader)
+        };
+        match self.ask(has_no_server) {
+            Ok(true) => Wrong::new(
+                "",
+                "only an orchestrator with a vote can do this, and the witnesses of this fleet are robots",
+            )
+            .into(),
+            _ => Refusal::for_now(ask::NOT_LEADING),
+        }
+    }
+
     /// Why this orchestrator takes no orders now.
     pub(super) fn not_ready(&self) -> Refusal {
         match self.ask(|turn| turn.node.kept_out().cloned()) {

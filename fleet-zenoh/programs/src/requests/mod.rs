@@ -347,15 +347,15 @@ impl Worker {
                     &context.health,
                 )?,
             ),
+            // Nothing would ever come of these here.
+            Verb::Estimate | Verb::Update | Verb::Configure if context.is_observer()? => {
+                return Err(context.not_leading());
+            }
             Verb::Estimate => self
                 .estimates
                 .begin(context, query, GetEstimate::read(&json()?)?)?,
             Verb::Traffic => reply(query, &traffic::show(context)?),
             Verb::Rollout => reply(query, &rollout::status(context)?),
-            // Nothing would ever come of these here.
-            Verb::Update | Verb::Configure if context.is_observer()? => {
-                return Err(Refusal::for_now(ask::NOT_LEADING));
-            }
             Verb::Update => {
                 let last = &mut self.last_rollout_command;
                 reply(query, &rollout::update(context, caller, parse(&json()?)?, last)?);

@@ -15,7 +15,7 @@ use super::audit::reply;
 use super::context::{Context, deadline, wait};
 use super::translate::Given;
 use super::{application, history, traffic};
-use crate::ask::{NOT_LEADING, REPEATED, Refusal};
+use crate::ask::{REPEATED, Refusal};
 use crate::node;
 
 /// The most open queries of one thread.
@@ -167,7 +167,7 @@ impl Open {
         match look.stage {
             _ if look.stays => Ok(None),
             Stage::NotReady | Stage::Act => Err(context.not_ready()),
-            Stage::NotLeading => Err(Refusal::for_now(NOT_LEADING)),
+            Stage::NotLeading => Err(context.not_leading()),
             _ => self.answer(context, look.said).map(Some),
         }
     }

@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 
 use super::Site;
 use crate::page::{HOST, post, post_to};
-use crate::processes::{err, free_port, out, until_ok};
+use crate::processes::{err, fed, free_port, out, until_ok};
 
 const TASK: &str = r#"{"id": "t", "stops": [{"x": 2, "y": 2}]}"#;
 
@@ -75,6 +75,13 @@ fn the_page_and_http_of_a_laptop_show_the_fleet_and_take_orders() {
     assert_eq!(view["robots"].as_array().map(Vec::len), Some(3), "{view}");
     api("orders/halt", json!({ "all": true }));
     site.until_says("r3", "stops, as people ordered");
+    for (order, input) in [(&["estimate", "-"][..], TASK), (&["retire", "r3"], "")] {
+        until_ok("an order that needs a vote is refused for good", || {
+            let output = fed(site.command("fleetctl", "anna").args(order), input);
+            let is_refused = output.status.code() == Some(1) && err(&output).contains("with a vote");
+            is_refused.then_some(()).ok_or_else(|| err(&output))
+        });
+    }
 }
 
 #[test]
