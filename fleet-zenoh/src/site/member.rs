@@ -13,6 +13,7 @@ use fleet_site::names;
 use tracing::{error, info, warn};
 use zenoh::Session;
 
+use super::holdouts::Holdouts;
 use super::links::{Following, Neighbours};
 use super::map::{Follower, OnMap};
 use super::node::{self, Calendar, Running};
@@ -61,6 +62,7 @@ pub struct Member<B: Body> {
     follower: Follower,
     following: Following,
     calendar: Calendar,
+    holdouts: Holdouts,
     network: Network,
     drain_within: Duration,
     /// When the robot began to drain.
@@ -85,6 +87,7 @@ impl<B: Body> Member<B> {
             follower,
             following: Following::new(network.neighbours.clone()),
             calendar: Calendar::default(),
+            holdouts: Holdouts::default(),
             network,
             drain_within,
             draining: None,
@@ -124,6 +127,7 @@ impl<B: Body> Member<B> {
         self.warn_of_straying();
         self.calendar.keep(&node);
         self.following.keep(&node);
+        self.holdouts.look(self.now(), &mut node);
         Some(events)
     }
 

@@ -19,6 +19,7 @@ mod first_witnesses;
 mod fleet;
 mod given_names;
 mod handshake;
+mod holdouts;
 mod joiner;
 mod keys;
 pub mod links;
@@ -35,8 +36,9 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 pub use error::{Error, ErrorKind};
-pub use fleet::{Fleet, Message, Request, new_task_id};
+pub use fleet::{Fleet, Message, Request, new_task_id, robot_id, robot_name};
 use fleet_core::Body;
+pub use fleet_core::halt::{Halt, Resume};
 use fleet_site::Wrong;
 pub use fleet_site::settings::Settings;
 use fleet_site::settings::{SettingsFile, TlsTable};

@@ -53,6 +53,35 @@ pub fn new_task_id() -> TaskId {
     TaskId::from(uuid::Builder::from_random_bytes(random.to_be_bytes()).into_uuid())
 }
 
+/// Returns the id of the robot that has this `name` as `robot.id` in its settings.
+///
+/// ```
+/// use std::time::Duration;
+///
+/// use fleet_zenoh::site::{self, Error, Fleet, Halt, Resume};
+///
+/// fn clear_the_aisle(fleet: &Fleet) -> Result<(), Error> {
+///     let (other, patience) = (site::robot_id("r2")?, Duration::from_secs(10));
+///     let halt = fleet.halt(Halt::of_robots([other])).wait(patience)?;
+///     fleet.send(other, "I pass on your left").wait(patience)?;
+///     let answer = fleet.receive().wait(patience)?;
+///     println!("{} has answered", site::robot_name(answer.from.robot()));
+///     fleet.resume(Resume::halts([halt])).wait(patience)
+/// }
+/// ```
+///
+/// # Errors
+/// If no robot can have that name.
+pub fn robot_id(name: &str) -> Result<RobotId, Error> {
+    let id = names::id(name).map_err(|error| Error::new(ErrorKind::Refused, error))?;
+    Ok(RobotId::from_u128(id))
+}
+
+/// Returns the name of a robot, as the programs show it.
+pub fn robot_name(robot: RobotId) -> String {
+    names::shown(robot.uuid().as_u128())
+}
+
 impl Fleet {
     pub(super) fn new(me: RobotId, node: Handle, inbox: Inbox) -> std::io::Result<Self> {
         let repeater = Repeater::start(node)?;

@@ -10,7 +10,9 @@ use fleet_core::membership::HaltState;
 use fleet_core::urgency::{PriorityScheme, Urgency};
 use fleet_core::{Body, Phase, Place, Pose, Progress, Stop, Task, TaskSpec, Time, UtcTime};
 use fleet_zenoh::key::Topic;
-use fleet_zenoh::site::{Error, ErrorKind, Fleet, Joiner, RobotMap, Settings, new_task_id};
+use fleet_zenoh::site::{
+    Error, ErrorKind, Fleet, Joiner, RobotMap, Settings, new_task_id, robot_id, robot_name,
+};
 use zenoh::{Session, Wait};
 
 use super::Site;
@@ -110,6 +112,14 @@ fn hears(to: &Fleet, send: impl Fn(), bytes: &[u8]) -> fleet_core::NodeId {
             .filter(|it| it.bytes == bytes)
             .map(|it| it.from)
     })
+}
+
+#[test]
+fn names_and_ids_of_robots_lead_to_each_other() {
+    for name in ["r4", "humanoid-of-the-night-shift"] {
+        assert_eq!(robot_name(robot_id(name).unwrap()), name);
+    }
+    assert_eq!(kind(robot_id("r 4")), Some(ErrorKind::Refused));
 }
 
 #[test]

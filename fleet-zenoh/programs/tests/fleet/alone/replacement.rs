@@ -93,3 +93,15 @@ fn all_five_robots_are_replaced_while_tasks_arrive() {
 fn all_five_robots_with_certificates_are_replaced_while_tasks_arrive() {
     replace_all("alone-replaced-tls", true);
 }
+
+#[test]
+fn the_witnesses_name_a_robot_that_holds_up_all_replacements() {
+    let site = Site::new("alone-holdout", 4, false, "");
+    site.write(
+        "r4",
+        &site.addresses[1..4],
+        "robot.id = 'r4'\nsuccession.enabled = false",
+    );
+    let _robots = Vec::from_iter((1..=4).map(|k| site.start_robot(k)));
+    site.until_says("r1", "with succession.enabled: r4");
+}
