@@ -273,7 +273,7 @@ fn a_former_witness_takes_no_halts_or_documents_from_a_late_frame() {
         .node(2)
         .write_document(now, "doors", 0, vec![1], &mut Euclidean);
     fleet
-        .ask(2, |node, _| node.write_outcome(write.clone().unwrap()))
+        .ask(2, |node, _| node.write_outcome(write.unwrap()))
         .unwrap();
     let is_copy = |frame: &[u8]| frame.windows(5).any(|name| name == b"halts" || name == b"doors");
     let now = fleet.now;
