@@ -12,7 +12,7 @@ impl Node {
     /// The robot hands over the forbidden tasks at once, with [`Event::Stop`](crate::Event::Stop) for its current task.
     /// This does not count as a failed attempt. The node does not store the restriction: set it again after a restart.
     ///
-    /// With [`Effect::Abort`](crate::health::Effect::Abort) the robot must also stand still, and the node sends it nowhere.
+    /// With [`Effect::Abort`] the robot must also stand still, and the node sends it nowhere.
     /// A [`Pilot`](crate::Pilot) halts the body. A loop of your own must halt it, and forget its charger or refuge.
     ///
     /// # Errors
