@@ -106,7 +106,7 @@ const LAYERS: &[(&str, &[&str])] = &[
     (
         "fleet-zenoh/src",
         &[
-            "arrivals blocklist clock quality tcp_fix tls_fix patches",
+            "arrivals blocklist clock folders quality tcp_fix tls_fix patches",
             "key runner",
             "access certs link presence spool",
             "audit offload ros2 tls transport",

@@ -207,13 +207,19 @@ impl<T: Transport, S: Storage> Driver<T, S> {
         }
         self.mend();
         self.flush();
+        // With a sync for every few frames, a slow disk would fall ever further behind.
+        let batch = if self.node.has_slow_disk() {
+            FRAMES
+        } else {
+            FRAMES_PER_SYNC
+        };
         for count in 1..=FRAMES {
             let Some(incoming) = self.transport.recv() else {
                 break;
             };
             self.node
                 .handle_frame(now, incoming.from, &incoming.frame, travel);
-            if count.is_multiple_of(FRAMES_PER_SYNC) {
+            if count.is_multiple_of(batch) {
                 self.flush();
             }
         }
@@ -324,7 +330,13 @@ impl<T: Transport, S: Storage> Driver<T, S> {
                 Output::Event(event) => self.held.push_back(event),
             }
         }
-        self.is_durable();
+        let fails = !self.is_durable();
+        let is_slow = self
+            .journal
+            .as_ref()
+            .and_then(|journal| journal.storage().is_slow());
+        self.node
+            .set_disk(is_slow.unwrap_or(self.node.has_slow_disk()), fails);
     }
 
     fn append(&mut self, entry: &Entry) {

@@ -257,6 +257,9 @@ pub enum Event {
         /// The reason, for people.
         why: String,
     },
+    /// The other witnesses go on without this one, which has been away for too long: see
+    /// [`left_behind`](crate::Node::left_behind). It can be this node.
+    LeftBehind(NodeId),
     /// A majority of the witnesses has stored the robot's commitment to this task. Report
     /// [`Ready`](crate::Report::Ready) again if the node has refused it with
     /// [`NotCommitted`](crate::ReportError::NotCommitted).

@@ -128,6 +128,8 @@ pub enum Bug {
     EditionWithoutVote,
     /// Between the two steps of a change, a majority of the old witnesses can write a document.
     OldMajority,
+    /// A witness tells of tasks and commitments although no majority has answered it for long.
+    StaleWitnessTells,
 }
 
 impl Bug {
@@ -278,6 +280,7 @@ impl Bug {
             Bug::BaseBeyondGrant => "base-beyond-grant",
             Bug::RetainedOrder => "retained-order",
             Bug::NoBarrier => "no-barrier",
+            Bug::StaleWitnessTells => "stale-witness-tells",
             Bug::ForgottenIsUndone => "forgotten-is-undone",
         }
     }

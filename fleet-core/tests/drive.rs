@@ -97,6 +97,7 @@ fn a_node_whose_journal_fails_says_nothing_until_it_can_write_again() {
         .unwrap();
     run(&mut witnesses, 5..100);
     assert_eq!(accepted(&mut witnesses[0]), [], "it could not write it down");
+    assert!(witnesses[0].node().journal_fails() && !witnesses[0].node().leads(at(200)));
     let failure = witnesses[0].journal_failure();
     assert!(
         matches!(

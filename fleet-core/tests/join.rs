@@ -7,3 +7,4 @@ mod names;
 mod restart;
 mod settings;
 mod site;
+mod years;

@@ -40,6 +40,8 @@ impl Features {
     pub(crate) const PIECES: Features = Features(1 << 14);
     /// A node reads the frames of requests, of observers and of the succession of witnesses.
     pub(crate) const REQUESTS: Features = Features(1 << 15);
+    /// A witness ignores those that were left behind, and drops its records if it was.
+    pub(crate) const ABSENCES: Features = Features(1 << 16);
     /// Those of this build.
     pub(crate) const OWN: Features = Self::COMMITMENTS
         .and(Self::PRESENCE)
@@ -56,7 +58,8 @@ impl Features {
         .and(Self::TOP_UP)
         .and(Self::HOLDUPS)
         .and(Self::PIECES)
-        .and(Self::REQUESTS);
+        .and(Self::REQUESTS)
+        .and(Self::ABSENCES);
 
     pub(crate) const fn and(self, other: Features) -> Features {
         Features(self.0 | other.0)

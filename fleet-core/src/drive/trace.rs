@@ -148,6 +148,7 @@ impl<'a> Line<'a> {
                 Line::warn("the calendar is wrong: the node goes by the fleet's").detail(fleet)
             }
             Event::Document { name, .. } => Line::debug("a document has a new version").detail(name),
+            Event::LeftBehind(witness) => Line::warn("a witness was away for too long").detail(witness),
             Event::NotStored { why, .. } => Line::error("the leader cannot store its decision").detail(why),
             Event::Parameters(values) => Line::info("the settings of the fleet have changed").detail(values),
             Event::Accepted(task) => Line::debug("a majority has stored the task").task(*task),

@@ -34,6 +34,12 @@ pub trait Storage {
     /// # Errors
     /// If the new content may not be durable. The storage has either the old content or the new one.
     fn replace(&mut self, content: &[u8]) -> Result<(), Self::Error>;
+
+    /// Returns whether syncs have been slow of late, so that another witness should lead. `None` if the storage does not
+    /// measure that.
+    fn is_slow(&self) -> Option<bool> {
+        None
+    }
 }
 
 impl<S: Storage + ?Sized> Storage for &mut S {
@@ -53,5 +59,9 @@ impl<S: Storage + ?Sized> Storage for &mut S {
 
     fn replace(&mut self, content: &[u8]) -> Result<(), Self::Error> {
         (**self).replace(content)
+    }
+
+    fn is_slow(&self) -> Option<bool> {
+        (**self).is_slow()
     }
 }

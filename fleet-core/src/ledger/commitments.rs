@@ -8,9 +8,10 @@ use alloc::vec::Vec;
 use core::time::Duration;
 
 use super::commitment::{Commitment, Key};
-use super::{Entry, sizes};
+use super::uptime::{Dates, UptimeMark};
+use super::{Entry, Witness, sizes};
 use crate::ids::{NodeId, RobotId, TaskId};
-use crate::sorted::SortedMap;
+use crate::sorted::{Sort, SortedMap};
 use crate::time::{Time, UtcTime};
 
 /// A commitment that is not over, and what this witness has seen of it since its start.
@@ -35,7 +36,7 @@ pub(crate) struct Commitments {
     open: SortedMap<Key, Open>,
     /// Those that are over. They are kept, so that a late copy does not bring them back.
     over: SortedMap<Key, Commitment>,
-    /// The same, each with the time from which it is kept.
+    /// The same, each with the [uptime](super::uptime) from which it is kept.
     leaving: VecDeque<(Time, Key)>,
     /// The witnesses that ask for their memory: under which restart count, and since when.
     recovering: SortedMap<NodeId, (u32, Time)>,
@@ -51,18 +52,39 @@ impl Open {
 
 impl Commitments {
     pub(crate) fn replay(entries: &[Entry]) -> Self {
-        let mut commitments = Commitments::default();
+        let (mut commitments, mut dates) = (Commitments::default(), Dates::new());
         for entry in entries {
-            if let Entry::Commitment(commitment) = entry {
-                commitments.join(commitment, Time::ZERO);
+            match entry {
+                Entry::Commitment(commitment) => {
+                    if let Some(joined) = commitments.join(commitment, Time::ZERO, Time::ZERO) {
+                        dates.note(joined.key);
+                    }
+                }
+                Entry::Uptime(mark) => dates.mark(*mark),
+                _ => {}
             }
         }
+        let over = dates
+            .dated()
+            .filter(|(key, ..)| commitments.over.contains_key(key));
+        let mut leaving: Vec<(Time, Key)> = over.map(|(key, at, _)| (at, key)).collect();
+        leaving.order();
+        commitments.leaving = leaving.into();
         commitments
     }
 
-    pub(crate) fn memory(&self) -> impl Iterator<Item = Entry> + '_ {
-        self.all()
-            .map(|commitment| Entry::Commitment(commitment.clone().into()))
+    /// The entries of a new journal, dated by the clock of `witness`.
+    pub(crate) fn memory(&self, witness: &Witness) -> impl Iterator<Item = Entry> + use<'_> {
+        let entry = |commitment: &Commitment| Entry::Commitment(commitment.clone().into());
+        let runs = witness
+            .uptime
+            .runs(self.leaving.iter().copied(), witness.mark_step());
+        let over = runs.into_iter().flat_map(move |(keys, at)| {
+            let mark = at.map(|uptime| Entry::Uptime(UptimeMark { uptime, agreed: None }));
+            let over = keys.into_iter().filter_map(|key| self.over.get(&key));
+            over.map(entry).chain(mark)
+        });
+        over.chain(self.iter().map(entry))
     }
 
     /// Those that are over, and then the others.
@@ -126,7 +148,7 @@ impl Commitments {
     }
 
     /// Joins `other` with what is stored. Returns the result if that is new.
-    pub(crate) fn join(&mut self, other: &Commitment, now: Time) -> Option<Commitment> {
+    pub(crate) fn join(&mut self, other: &Commitment, now: Time, uptime: Time) -> Option<Commitment> {
         let key = other.key;
         let known = self.get(key);
         let mut joined = known.unwrap_or(other).clone();
@@ -137,7 +159,7 @@ impl Commitments {
         if joined.is_over() {
             self.open.remove(&key);
             if self.over.insert(key, joined.clone()).is_none() {
-                self.leaving.push_back((now, key));
+                self.leaving.push_back((uptime, key));
             }
             return Some(joined);
         }
@@ -158,16 +180,14 @@ impl Commitments {
         Some(joined)
     }
 
-    pub(crate) fn note_holder(&mut self, key: Key, node: NodeId, boot: u32) {
-        if let Some(open) = self.open.get_mut(&key) {
-            let known = open.holders.entry(node).or_default();
-            *known = boot.max(*known);
-        }
-    }
-
-    pub(crate) fn note_witness(&mut self, key: Key, witness: NodeId, boot: u32) {
-        if let Some(open) = self.open.get_mut(&key) {
-            let known = open.witnesses.entry(witness).or_default();
+    /// This start of `node` has the commitment: as a witness, or as its robot.
+    pub(crate) fn note_holder(&mut self, key: Key, (node, boot): (NodeId, u32), as_witness: bool) {
+        let Some(open) = self.open.get_mut(&key) else {
+            return;
+        };
+        let witnesses = as_witness.then_some(&mut open.witnesses);
+        for holders in [&mut open.holders].into_iter().chain(witnesses) {
+            let known = holders.entry(node).or_default();
             *known = boot.max(*known);
         }
     }
@@ -179,12 +199,12 @@ impl Commitments {
     }
 
     /// Forgets what has been over for `remember`, unless it still `is_needed`.
-    pub(crate) fn tidy(&mut self, now: Time, remember: Duration, is_needed: impl Fn(&Commitment) -> bool) {
-        let due = self.leaving.iter().take_while(|(at, _)| *at + remember < now);
+    pub(crate) fn tidy(&mut self, uptime: Time, remember: Duration, is_needed: impl Fn(&Commitment) -> bool) {
+        let due = self.leaving.iter().take_while(|(at, _)| *at + remember < uptime);
         let due: Vec<_> = self.leaving.drain(..due.count()).collect();
         for (_, key) in due {
             if self.over.get(&key).is_some_and(&is_needed) {
-                self.leaving.push_back((now, key));
+                self.leaving.push_back((uptime, key));
             } else if let Some(over) = self.over.remove(&key) {
                 self.bytes -= sizes::of_entry(&over);
             }
@@ -241,10 +261,10 @@ mod tests {
             is_cleared: false,
         };
         let mut stored = Commitments::default();
-        stored.join(&commitment, now);
-        stored.note_holder(key, robot.node(), 1);
+        stored.join(&commitment, now, now);
+        stored.note_holder(key, (robot.node(), 1), false);
         assert!(!stored.lets_recover(robot.node(), 1, now));
-        stored.note_witness(key, robot.node(), 1);
+        stored.note_holder(key, (robot.node(), 1), true);
         assert!(stored.lets_recover(robot.node(), 1, now));
         stored.forget_witnesses();
         assert!(!stored.lets_recover(robot.node(), 1, now));

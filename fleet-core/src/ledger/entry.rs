@@ -87,6 +87,11 @@ pub enum Entry {
     Commitment(Box<super::Commitment>),
     /// The node goes by these witnesses from now on. Only a fleet that has [replaced](crate::Succession) one writes this.
     Witnesses(crate::edition::Edition),
+    /// How long the witness has run. It writes this 64 times in each `remember`, while it keeps ended tasks.
+    Uptime(super::UptimeMark),
+    /// The witness was [left behind](crate::Node::left_behind). The tasks and commitments before this entry are void, and
+    /// its memory is [`Lost`](Entry::Lost).
+    Dropped,
 }
 
 /// Why bytes could not be read as an entry.
@@ -109,8 +114,36 @@ impl Entry {
             Entry::Record(record) => record.state.settled,
             Entry::Promise { epoch, lease, .. } => *epoch == Epoch::ZERO && !lease, // the digest of an ended task
             Entry::Buried { .. } | Entry::Drain { .. } | Entry::Halt(_) | Entry::Commitment(_) => true,
+            Entry::Uptime(_) => true,
             _ => false,
         }
+    }
+
+    /// Whether [`Dropped`](Entry::Dropped) makes it void at the node `me`. A robot keeps its own commitments.
+    pub(crate) fn is_dropped_at(&self, me: NodeId) -> bool {
+        match self {
+            Entry::Record(_) | Entry::State { .. } | Entry::Promise { .. } | Entry::Result(_) => true,
+            Entry::Buried { .. } | Entry::Forgotten(_) | Entry::Uptime(_) => true,
+            Entry::Commitment(commitment) => commitment.robot() != me.robot(),
+            _ => false,
+        }
+    }
+
+    /// Takes out of the journal of `me` what it has dropped.
+    pub(crate) fn remove_dropped(entries: &mut Vec<Entry>, me: NodeId) {
+        if let Some(last) = entries.iter().rposition(|entry| *entry == Entry::Dropped) {
+            entries[last] = Entry::Lost;
+            entries
+                .extract_if(..last, |entry| entry.is_dropped_at(me))
+                .for_each(drop);
+        }
+    }
+
+    /// Rewrites the entries of the journal of `me` without [`Uptime`](Entry::Uptime) and [`Dropped`](Entry::Dropped), which
+    /// earlier builds cannot read. Only the ages of ended tasks are lost.
+    pub fn for_earlier_build(entries: &mut Vec<Entry>, me: NodeId) {
+        Entry::remove_dropped(entries, me);
+        entries.retain(|entry| !matches!(entry, Entry::Uptime(_) | Entry::Dropped));
     }
 
     /// Encodes the entry as bytes for a [journal](crate::journal).

@@ -39,6 +39,7 @@
 //! This is stronger than exclusion alone needs: witnesses never report two ends of one task. That holds even if a task
 //! was cancelled on one side of a split while it was finished on the other.
 
+pub(crate) mod absence;
 pub(crate) mod change;
 mod claimant;
 pub(crate) mod commitment;
@@ -62,6 +63,7 @@ mod step;
 mod store;
 mod sync;
 mod tombstone;
+mod uptime;
 mod witness;
 
 pub use claimant::{Claimant, Lease};
@@ -74,6 +76,7 @@ pub use entry::{Entry, EntryError};
 pub use lease::LeaseTerms;
 pub(crate) use statement::Statement;
 pub use store::{Known, Ledger, Promise};
+pub use uptime::UptimeMark;
 pub use witness::{Effect, Rules, Said, Witness};
 
 pub use crate::record::{Order, Phase, TaskRecord, TaskState};

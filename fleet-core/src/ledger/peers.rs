@@ -33,7 +33,15 @@ struct Peer {
     /// The edition of its settings, and since when.
     edition: (u32, Time),
     /// It was seen to have the same live tasks, at this time or later.
-    in_step: Time,
+    in_step: Option<Time>,
+    /// When this witness gave the latest sign of life that the other one has answered.
+    answered: Option<Time>,
+    /// The same, of the answers that it gave with its memory.
+    vouched: Option<Time>,
+    /// It has restarted, and was not yet sent the tasks that an earlier build stores in part.
+    lacks_details: bool,
+    /// Whether this witness waits for it before it forgets; `None` unless it was left behind.
+    left_behind: Option<bool>,
 }
 
 /// The other witnesses.
@@ -60,7 +68,11 @@ impl Peers {
             statement: None,
             read: (0, 0),
             edition: (0, Time::ZERO),
-            in_step: Time::ZERO,
+            in_step: None,
+            answered: None,
+            vouched: None,
+            lacks_details: false,
+            left_behind: None,
         };
         let others = rules.panel.all().iter().filter(|witness| **witness != me);
         Peers {
@@ -72,9 +84,13 @@ impl Peers {
         }
     }
 
-    pub(super) fn begin(&mut self, now: Time) {
+    /// With `is_current`, this witness has nothing that can be out of date.
+    pub(super) fn begin(&mut self, now: Time, is_current: bool) {
         self.next = now;
-        self.peers.values_mut().for_each(|peer| peer.heard = now);
+        for peer in self.peers.values_mut() {
+            (peer.heard, peer.answered) = (now, is_current.then_some(now));
+            peer.vouched = peer.answered;
+        }
     }
 
     pub(super) fn ids(&self) -> Vec<NodeId> {
@@ -123,16 +139,15 @@ impl Peers {
             .count() as u32
     }
 
-    /// The witness with the lowest value leads: the one that the fewest robots fail to reach, and of those the first in
-    /// the settings.
+    /// The witness with the lowest value leads: the one with the least handicap, and of those the first in the settings.
     pub(super) fn lead_order(&self, witness: NodeId, rules: &Rules) -> (u32, usize) {
         let statement = self
             .peers
             .get(&witness)
             .map_or(self.statement, |peer| peer.statement);
-        let unreached = statement.map_or(0, |statement| statement.unreached);
+        let handicap = statement.map_or(0, |statement| statement.handicap);
         let seat = rules.panel.seat(witness);
-        (unreached, seat.unwrap_or(usize::MAX))
+        (handicap, seat.unwrap_or(usize::MAX))
     }
 
     /// The witnesses whose latest sign of life has shown that they lack `feature`.
@@ -166,9 +181,9 @@ impl Peers {
     }
 
     /// The witnesses are those of `rules` now. What is known of those that stay is kept.
-    pub(super) fn change(&mut self, me: NodeId, rules: &Rules, now: Time) {
+    pub(super) fn change(&mut self, me: NodeId, rules: &Rules, now: Time, is_current: bool) {
         let mut new = Peers::new(me, rules);
-        new.begin(now);
+        new.begin(now, is_current);
         for (id, peer) in &mut new.peers {
             if let Some(known) = self.peers.remove(id) {
                 *peer = known;
@@ -239,13 +254,58 @@ impl Peers {
         if let Some(asked) = self.sent_at(number)
             && let Some(peer) = self.peers.get_mut(&node)
         {
-            peer.in_step = peer.in_step.max(asked);
+            peer.in_step = peer.in_step.max(Some(asked));
         }
     }
 
     /// Whether every other witness is known not to think that a task is open which ended here at `at`.
     pub(super) fn all_are_over_it(&self, at: Time) -> bool {
-        self.peers.values().all(|peer| peer.in_step >= at) || planted::is(Bug::ForgetTooEarly)
+        let is_over_it = |peer: &Peer| peer.in_step >= Some(at) || peer.left_behind == Some(false);
+        self.peers.values().all(is_over_it) || planted::is(Bug::ForgetTooEarly)
+    }
+
+    /// `node` has heard the sign of life with this number.
+    pub(super) fn note_answer(&mut self, node: NodeId, number: u32, has_memory: bool) {
+        let asked = self.sent_at(number);
+        if let Some(peer) = self.peers.get_mut(&node) {
+            peer.answered = peer.answered.max(asked);
+            peer.vouched = peer.vouched.max(asked.filter(|_| has_memory));
+        }
+    }
+
+    pub(super) fn vouched(&self, node: NodeId) -> Option<Time> {
+        self.peers.get(&node)?.vouched
+    }
+
+    /// Sets whether `node` lacks details, and returns whether it did.
+    pub(super) fn replace_lacks_details(&mut self, node: NodeId, lacks: bool) -> bool {
+        let peer = self.peers.get_mut(&node);
+        peer.is_some_and(|peer| core::mem::replace(&mut peer.lacks_details, lacks))
+    }
+
+    pub(super) fn answered(&self, node: NodeId) -> Option<Time> {
+        self.peers.get(&node)?.answered
+    }
+
+    pub(super) fn is_left_behind(&self, node: NodeId) -> bool {
+        self.peers
+            .get(&node)
+            .is_some_and(|peer| peer.left_behind.is_some())
+    }
+
+    /// `awaited` says of each witness that is left behind whether this one must still wait for it.
+    pub(super) fn leave_behind(&mut self, awaited: impl Fn(NodeId) -> Option<bool>) {
+        if self
+            .peers
+            .iter()
+            .all(|(node, peer)| peer.left_behind == awaited(*node))
+        {
+            return;
+        }
+        for (node, peer) in &mut self.peers {
+            // Since they were last in step, the others may have taken over a task from the one that is left behind.
+            (peer.left_behind, peer.in_step) = (awaited(*node), None);
+        }
     }
 
     /// How far the list of ended tasks is known that `node` keeps since its start `boot`.

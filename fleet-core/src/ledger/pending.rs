@@ -243,8 +243,7 @@ impl Witness {
         }
         if before != after || is_displaced {
             if after.settled {
-                self.ended.push_back((now, task));
-                self.log.push_back(task);
+                self.note_end(task, now);
             }
             if after.epoch > before.epoch {
                 self.outdated(task);

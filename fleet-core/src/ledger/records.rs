@@ -4,6 +4,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::time::Duration;
 
+use super::witness::Standing;
 use super::{Entry, Said, Witness};
 use crate::epoch::Epoch;
 use crate::ids::{NodeId, RobotId, TaskId};
@@ -16,11 +17,16 @@ use crate::time::{Time, UtcTime};
 impl Witness {
     /// Called first with the time of every call.
     pub(super) fn begin(&mut self, now: Time) {
-        if self.born.is_some() {
-            return;
+        if self.born.is_none() {
+            self.start(now);
         }
+        self.see_standing(now);
+    }
+
+    fn start(&mut self, now: Time) {
         (self.born, self.changed_at) = (Some(now), now);
-        self.peers.begin(now);
+        self.uptime.begin(now);
+        self.peers.begin(now, self.standing != Standing::Doubtful);
         let guard = self.guard();
         let alone = self.peers.ids().is_empty();
         if let Some(recovery) = &mut self.recovery {
@@ -40,16 +46,10 @@ impl Witness {
         {
             promise.until = now + guard;
         }
-        let ended = self.ledger.iter().filter(|(_, known)| known.ended.is_some());
-        let ended: Vec<TaskId> = ended.map(|(task, _)| task).collect();
-        self.ended.extend(ended.iter().map(|task| (now, *task)));
-        self.log.extend(ended);
         self.stir_all(now);
         let tasks = self.ledger.iter().map(|(task, _)| task);
         let incomplete: Vec<TaskId> = tasks.filter(|task| self.ledger.lacks_actions(*task)).collect();
         self.missing.extend(incomplete);
-        self.tombstones = self.ledger.tombstones().map(|(task, _)| (now, task)).collect();
-        self.log.extend(self.tombstones.iter().map(|(_, task)| *task));
     }
 
     fn guard(&self) -> Duration {
@@ -280,8 +280,7 @@ impl Witness {
         let (task, after) = (record.task.id(), record.state.clone());
         self.store(Entry::Record(record.clone()));
         if after.settled {
-            self.ended.push_back((now, task));
-            self.log.push_back(task);
+            self.note_end(task, now);
         }
         self.ledger.insert(record, now);
         self.miss_actions(task);

@@ -233,11 +233,9 @@ impl Witness {
         };
         let quorum = &self.rules.panel;
         let remembers = |node: NodeId| recovery.complete.get(&node) == Some(&true);
-        let all = self
-            .peers
-            .ids()
-            .iter()
-            .all(|peer| recovery.complete.contains_key(peer));
+        let has_told =
+            |peer: NodeId| recovery.complete.contains_key(&peer) || self.peers.is_left_behind(peer);
+        let all = self.peers.ids().into_iter().all(has_told);
         let is_first =
             recovery.is_newcomer || (self.boot == 1 && (!recovery.asks_robots || self.rules.is_new(self.me)));
         let enough = is_first && quorum.is_in_every_majority(self.me, remembers);

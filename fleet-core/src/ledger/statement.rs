@@ -1,4 +1,4 @@
-//! What a witness states in each sign of life: its features, and how well the robots reach it.
+//! What a witness states in each sign of life: its features, and how fit it is to lead.
 //!
 //! The statement is one more sum of the [`Digest`], under a scope that earlier builds ignore. So a sign of life that
 //! arrives without it is from an earlier build, whatever else the network has lost.
@@ -12,8 +12,9 @@ const DEPTH: u8 = u8::MAX - 1;
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub(crate) struct Statement {
     pub(crate) features: Features,
-    /// The number of robots that another witness hears, and that have not reached this witness for a while.
-    pub(crate) unreached: u32,
+    /// Speaks against its lead: two for each robot that another witness hears and that has not reached this witness for a
+    /// while, and one for a slow disk.
+    pub(crate) handicap: u32,
     /// A sum over the robots that this witness hears.
     pub(crate) heard: u64,
 }
@@ -23,13 +24,13 @@ impl Statement {
         let (scope, heard) = sign.sums.iter().find(|(scope, _)| scope.depth == DEPTH)?;
         Some(Statement {
             features: Features(scope.prefix as u32),
-            unreached: (scope.prefix >> 32) as u32,
+            handicap: (scope.prefix >> 32) as u32,
             heard: *heard,
         })
     }
 
     pub(super) fn as_sum(self) -> (Scope, u64) {
-        let prefix = u64::from(self.unreached) << 32 | u64::from(self.features.0);
+        let prefix = u64::from(self.handicap) << 32 | u64::from(self.features.0);
         (Scope { depth: DEPTH, prefix }, self.heard)
     }
 }
@@ -42,7 +43,7 @@ mod tests {
     fn the_first_format_is_written() {
         let statement = Statement {
             features: Features(0xf),
-            unreached: 2,
+            handicap: 2,
             heard: 7,
         };
         let (scope, sum) = statement.as_sum();

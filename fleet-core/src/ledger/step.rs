@@ -12,7 +12,9 @@ impl Witness {
     /// Handles a message from another witness, whose settings have this `edition`.
     pub fn handle(&mut self, from: NodeId, edition: u32, message: Between, now: Time) {
         self.begin(now);
-        if !self.peers.receive_edition(from, edition, now) {
+        // What a witness that was left behind takes for open may have ended, and be forgotten.
+        let is_stale = self.peers.is_left_behind(from) && !matches!(message, Between::Recover { .. });
+        if is_stale || !self.peers.receive_edition(from, edition, now) {
             return;
         }
         // What one set of witnesses agrees on is nothing to another; what is over, is over.
@@ -59,18 +61,11 @@ impl Witness {
         let pending = self.pending.values().map(|pending| pending.next).min();
         let rulings = self.rulings.values().map(|ruling| ruling.next).min();
         let owed = self.owed.values().map(|owed| owed.at).min();
-        let ended = self.ended.front().map(|(at, _)| *at + self.keep());
-        let tombstones = self
-            .tombstones
-            .front()
-            .filter(|(at, _)| self.peers.all_are_over_it(*at));
-        let tombstones = tombstones.map(|(at, _)| *at + self.rules.remember);
-        let leaving = self.leaving.front().map(|(at, _)| *at + self.rules.remember);
         let peers = [
             self.peers.next_beat(),
             self.peers.next_suspicion(self.me, &self.rules),
         ];
-        let times = [pending, rulings, owed, ended, tombstones, leaving]
+        let times = [pending, rulings, owed, self.next_tidying()]
             .into_iter()
             .chain(peers);
         times.flatten().min()

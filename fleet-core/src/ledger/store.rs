@@ -233,7 +233,7 @@ impl Ledger {
         result
     }
 
-    fn has_ended(&self, task: TaskId) -> bool {
+    pub(super) fn has_ended(&self, task: TaskId) -> bool {
         self.state(task).is_some_and(|state| state.settled)
     }
 
@@ -301,13 +301,16 @@ impl Ledger {
     }
 
     /// Keeps of a task only how it ended, and its digest if the content was there. `state` must be settled.
-    pub(super) fn leave_tombstone(&mut self, task: TaskId, state: TaskState, now: Time) {
+    pub(super) fn leave_tombstone(&mut self, task: TaskId, state: TaskState) {
         self.note(task, |ledger| {
             ledger.results.remove(&task);
             let known = ledger.known.remove(&task);
-            let ended = known.as_ref().and_then(|known| known.ended).unwrap_or(now);
             let digest = known.map(|known| TaskDigest::of(&known.record.task));
-            let tombstone = Tombstone { state, ended, digest };
+            let tombstone = Tombstone {
+                state,
+                is_agreed: false,
+                digest,
+            };
             ledger.tombstones.entry(task).or_insert(tombstone);
         });
     }
@@ -328,8 +331,14 @@ impl Ledger {
         self.ended
     }
 
-    pub(super) fn tombstones(&self) -> impl Iterator<Item = (TaskId, &Tombstone)> {
-        self.tombstones.iter().map(|(task, tombstone)| (*task, tombstone))
+    pub(super) fn tombstone(&self, task: TaskId) -> Option<&Tombstone> {
+        self.tombstones.get(&task)
+    }
+
+    pub(super) fn note_agreement(&mut self, task: TaskId) {
+        if let Some(tombstone) = self.tombstones.get_mut(&task) {
+            tombstone.is_agreed = true;
+        }
     }
 
     /// The tasks after `after`, by id, with and without content, `limit` at most.

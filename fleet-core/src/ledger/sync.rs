@@ -24,17 +24,23 @@ impl Witness {
     }
 
     /// Returns whether this witness leads. Of the witnesses that have their memory and seem to be up, the one that the
-    /// fewest robots fail to reach leads. The order in the settings breaks ties. Only a [`Node`](crate::Node) counts robots.
+    /// fewest robots fail to reach leads. A slow disk, and then the order in the settings, breaks ties. Only a
+    /// [`Node`](crate::Node) counts robots.
     ///
     /// Two witnesses may lead for a moment, or on the two sides of a partition. That costs messages and nothing else.
     pub fn leads(&self, now: Time) -> bool {
-        self.is_ready() && self.has_vote() && self.peers.rank(self.me, &self.rules, now) == 0
+        self.may_lead(now) && self.has_vote() && self.peers.rank(self.me, &self.rules, now) == 0
+    }
+
+    /// A majority that is there and does not answer has left this witness behind, or is about to answer.
+    fn may_lead(&self, now: Time) -> bool {
+        self.is_ready() && (self.is_current() || !self.has_quorum(now))
     }
 
     /// Returns the witness that leads, as far as this one knows.
     pub fn leader(&self, now: Time) -> Option<NodeId> {
         let leads = |witness: &NodeId| match *witness == self.me {
-            true => self.is_ready(),
+            true => self.may_lead(now),
             false => self.peers.is_there(*witness, &self.rules, now),
         };
         let candidates = self.rules.panel.all().iter().copied().filter(leads);
@@ -46,6 +52,12 @@ impl Witness {
         self.peers.lacking(feature).next().is_some()
     }
 
+    /// The same, of the witnesses that seem to be up.
+    pub(crate) fn one_there_lacks(&self, feature: Features, now: Time) -> bool {
+        let mut lacking = self.peers.lacking(feature);
+        lacking.any(|witness| self.peers.is_there(witness, &self.rules, now))
+    }
+
     /// Returns whether a [`tick`](Self::tick) at `now` sends a sign of life.
     pub(crate) fn is_sign_due(&self, now: Time) -> bool {
         self.peers.next_beat().is_some_and(|at| at <= now)
@@ -54,9 +66,8 @@ impl Witness {
     /// Sets what the next signs of life state.
     pub(crate) fn state(&mut self, mut statement: Statement, now: Time) {
         // An earlier build goes by the settings alone. If it were next, nobody would take the lead over.
-        let is_there = |witness| self.peers.is_there(witness, &self.rules, now);
-        if self.peers.lacking(Features::REACH).any(is_there) {
-            statement.unreached = 0;
+        if self.one_there_lacks(Features::REACH, now) {
+            statement.handicap = 0;
         }
         self.peers.statement = Some(statement);
     }
@@ -95,7 +106,7 @@ impl Witness {
             }
         }
         self.rules.panel = quorum;
-        self.peers.change(self.me, &self.rules, now);
+        self.peers.change(self.me, &self.rules, now, self.is_current());
         self.contests.values_mut().for_each(|contest| contest.clear());
         self.changed_at = now;
     }
@@ -213,6 +224,7 @@ impl Witness {
     }
 
     pub(super) fn on_since(&mut self, to: NodeId, from: u32) {
+        let is_behind = from < self.log_from;
         let from = from.max(self.log_from);
         let skip = (from - self.log_from) as usize;
         let tasks: Vec<TaskId> = self
@@ -223,7 +235,7 @@ impl Witness {
             .copied()
             .collect();
         let boot = self.boot;
-        if !tasks.is_empty() {
+        if !tasks.is_empty() || is_behind {
             self.send(to, Between::Settled { boot, from, tasks });
         }
     }
@@ -245,6 +257,14 @@ impl Witness {
         let same = digest.sums.contains(&(Scope::ALL, self.ledger.sum(Scope::ALL)));
         let has_restarted = digest.number > 0 && digest.boot > self.peers.last_sign(from).0;
         self.peers.receive_sign(from, &digest, now);
+        if digest.echo.0 == self.boot {
+            self.peers.note_answer(from, digest.echo.1, digest.ready);
+            self.see_standing(now);
+        }
+        if has_restarted && digest.boot > 1 && self.has_vote() && Statement::of(&digest).is_some() {
+            // It tells nothing until a majority has answered.
+            self.send(from, self.digest(from, 0, Vec::new()));
+        }
         if !self.is_ready() || !digest.ready || !of_this_set {
             return;
         }
@@ -253,6 +273,9 @@ impl Witness {
         }
         if has_restarted && digest.boot > 1 {
             // It may have run an earlier build until now.
+            self.peers.replace_lacks_details(from, true);
+        }
+        if self.is_current() && self.peers.replace_lacks_details(from, false) {
             self.send_records(from, self.detailed_records(), None, false);
         }
         if same {

@@ -9,12 +9,12 @@ use crate::epoch::Epoch;
 use crate::ids::{NodeId, TaskId};
 use crate::record::TaskState;
 use crate::task::Task;
-use crate::time::Time;
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Tombstone {
     pub(super) state: TaskState,
-    pub(super) ended: Time,
+    /// Whether no other witness takes the task for open any more.
+    pub(super) is_agreed: bool,
     /// `None` if the witness has never had the task, or an earlier build has dropped it.
     pub(super) digest: Option<TaskDigest>,
 }

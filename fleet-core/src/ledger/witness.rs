@@ -11,10 +11,12 @@ use super::recovery::Recovery;
 use super::ruling::{Owed, Ruling};
 use super::store::{Ledger, Promise};
 use super::tombstone::TaskDigest;
+use super::uptime::{Dates, Uptime};
 use super::{Entry, LeaseTerms};
 use crate::epoch::Epoch;
 use crate::ids::{NodeId, TaskId};
 use crate::message::{Between, Digest, Scope};
+use crate::planted::{self, Bug};
 use crate::quorum::Quorum;
 use crate::record::TaskState;
 use crate::sorted::{SortedMap, SortedSet};
@@ -45,6 +47,11 @@ pub struct Rules {
 }
 
 impl Rules {
+    /// For how long the answers of a majority show that a witness was not left behind.
+    pub(super) fn standing(&self) -> Duration {
+        (self.remember / 4).max(self.suspicion * 4)
+    }
+
     /// Whether `node` is to follow the present witnesses and is none of them: it begins without their memory.
     pub(super) fn is_new(&self, node: NodeId) -> bool {
         self.panel.successors().contains(&node) && !self.panel.is_present(node)
@@ -86,6 +93,16 @@ pub enum Said {
     Unheard,
 }
 
+/// Whether a witness may have been [left behind](super::absence).
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub(super) enum Standing {
+    /// Only a [`Node`](crate::Node) leaves witnesses behind, and this witness is part of none.
+    Unwatched,
+    /// A majority has answered it lately.
+    Current,
+    Doubtful,
+}
+
 /// One witness: it keeps the records of all tasks, and grants leases.
 ///
 /// This is a state machine without I/O: call it, then do all that [`poll`](Self::poll) returns. It never compares its
@@ -112,13 +129,18 @@ pub struct Witness {
     pub(super) rulings: SortedMap<TaskId, Ruling>,
     /// Decisions of others that are answered when a lease has run out.
     pub(super) owed: SortedMap<TaskId, Owed>,
+    pub(super) standing: Standing,
+    /// The clock of the next three queues.
+    pub(super) uptime: Uptime,
     /// Ended tasks whose content is still kept, the earliest first.
     pub(super) ended: VecDeque<(Time, TaskId)>,
     /// Ended tasks without content, the earliest first.
     pub(super) tombstones: VecDeque<(Time, TaskId)>,
     /// Those that all others are known to have got over, and since when.
     pub(super) leaving: VecDeque<(Time, TaskId)>,
-    /// Tasks in the order in which they were settled since the start, and the number of the first.
+    /// The time of the latest tombstone that has become one of those since the start.
+    pub(super) agreed: Option<Time>,
+    /// The ends that others may lack, in the order in which they were settled, and the number of the first.
     pub(super) log: VecDeque<TaskId>,
     pub(super) log_from: u32,
     /// Tasks that somebody here has to know about and does not.
@@ -160,6 +182,9 @@ impl Witness {
             contests: SortedMap::new(),
             rulings: SortedMap::new(),
             owed: SortedMap::new(),
+            standing: Standing::Unwatched,
+            uptime: Uptime::default(),
+            agreed: None,
             ended: VecDeque::new(),
             tombstones: VecDeque::new(),
             leaving: VecDeque::new(),
@@ -176,14 +201,20 @@ impl Witness {
         let had_memory = (boot > 1 && witness.has_vote()) || witness.rules.is_new(me);
         witness.is_journal_empty = entries.peek().is_none();
         witness.recovery = (had_memory && witness.is_journal_empty).then(Recovery::default);
-        entries.for_each(|entry| witness.replay(entry));
+        let mut dates = Dates::new();
+        entries.for_each(|entry| witness.replay(entry, &mut dates));
+        witness.restore_ages(&dates);
         witness
     }
 
-    fn replay(&mut self, entry: Entry) {
+    fn replay(&mut self, entry: Entry, dates: &mut Dates<TaskId>) {
         match entry {
-            Entry::Record(record) => self.ledger.insert(record, Time::ZERO),
+            Entry::Record(record) => {
+                dates.note(record.task.id());
+                self.ledger.insert(record, Time::ZERO);
+            }
             Entry::State { task, state, order } => {
+                dates.note(task);
                 self.ledger.change(task, Time::ZERO, |record| {
                     (record.state, record.order) = (state, order);
                     true
@@ -205,7 +236,12 @@ impl Witness {
                     self.ledger.restore_digest(task, TaskDigest::read(to));
                 }
             }
-            Entry::Buried { task, state } => self.ledger.leave_tombstone(task, state, Time::ZERO),
+            Entry::Buried { task, state } => {
+                dates.note(task);
+                self.ledger.leave_tombstone(task, state);
+            }
+            Entry::Uptime(mark) => dates.mark(mark),
+            Entry::Dropped => (self.ledger, self.recovery) = (Ledger::default(), Some(Recovery::default())),
             Entry::Result(result) => drop(self.ledger.join_result(&result)),
             Entry::Forgotten(task) => self.ledger.forget(task),
             Entry::Drain { .. }
@@ -223,49 +259,48 @@ impl Witness {
 
     /// Returns all that the witness must remember, as the entries of a new journal.
     pub fn memory(&self) -> impl Iterator<Item = Entry> + '_ {
-        let tombstones = self.ledger.tombstones().flat_map(|(task, tombstone)| {
-            let state = tombstone.state.clone();
-            let digest = tombstone.digest.map(|digest| digest.entry(task));
-            [Entry::Buried { task, state }].into_iter().chain(digest)
-        });
-        let records = self.ledger.iter().flat_map(|(task, known)| {
-            let Promise { epoch, to, owner, .. } = known.promise;
-            let grant = move |(to, epoch)| Entry::Promise {
-                task,
-                epoch,
-                to,
-                lease: true,
-            };
-            // A grant before its record names a robot that has had the task, and holds no lease.
-            let former = self
-                .ledger
-                .takers(task)
-                .filter(move |taker| Some(*taker) != owner);
-            let promised = epoch > owner.map_or(Epoch::ZERO, |(_, owned)| owned);
-            let promise = promised.then_some(Entry::Promise {
-                task,
-                epoch,
-                to,
-                lease: false,
-            });
-            let record = Entry::Record(known.record.clone());
-            former
-                .map(grant)
-                .chain([record])
-                .chain(owner.map(grant))
-                .chain(promise)
-        });
-        let results = self.ledger.iter().flat_map(|(task, _)| self.ledger.results(task));
         // One of the two, so that a journal is never empty, which after a restart would mean that it is lost.
         let lost = if self.recovery.is_some() {
             Entry::Lost
         } else {
             Entry::Regained
         };
+        let live = self
+            .ledger
+            .iter()
+            .filter(|(_, known)| !known.record.state.settled);
         core::iter::once(lost)
-            .chain(tombstones)
-            .chain(records)
-            .chain(results.cloned().map(Entry::Result))
+            .chain(self.ended_memory(|task| self.memory_of(task).into_iter()))
+            .chain(live.flat_map(|(task, _)| self.memory_of(task)))
+    }
+
+    fn memory_of(&self, task: TaskId) -> Vec<Entry> {
+        let mut entries = Vec::new();
+        if let Some(tombstone) = self.ledger.tombstone(task) {
+            let state = tombstone.state.clone();
+            entries.push(Entry::Buried { task, state });
+            entries.extend(tombstone.digest.map(|digest| digest.entry(task)));
+        }
+        let Some(known) = self.ledger.get(task) else {
+            return entries;
+        };
+        let Promise { epoch, to, owner, .. } = known.promise;
+        let promise = |(to, epoch), lease| Entry::Promise {
+            task,
+            epoch,
+            to,
+            lease,
+        };
+        // A grant before its record names a robot that has had the task, and holds no lease.
+        let former = self.ledger.takers(task).filter(|taker| Some(*taker) != owner);
+        entries.extend(former.map(|taker| promise(taker, true)));
+        entries.push(Entry::Record(known.record.clone()));
+        entries.extend(owner.map(|owner| promise(owner, true)));
+        if epoch > owner.map_or(Epoch::ZERO, |(_, owned)| owned) {
+            entries.push(promise((to, epoch), false));
+        }
+        entries.extend(self.ledger.results(task).iter().cloned().map(Entry::Result));
+        entries
     }
 
     /// Returns the next thing that the witness wants done; `None` if there is nothing more.
@@ -299,6 +334,28 @@ impl Witness {
         self.recovery.as_ref().map(|recovery| recovery.until)
     }
 
+    /// Whether it cannot have been left behind. Only then does it tell others of tasks and commitments.
+    pub(crate) fn is_current(&self) -> bool {
+        self.standing != Standing::Doubtful || planted::is(Bug::StaleWitnessTells)
+    }
+
+    /// Called with the time of every call, and after each answer to a sign of life.
+    pub(crate) fn see_standing(&mut self, now: Time) {
+        if self.standing == Standing::Unwatched || self.born.is_none() {
+            return;
+        }
+        let (span, panel) = (self.rules.standing(), &self.rules.panel);
+        let is_recent = |node, at: Option<Time>| node == self.me || at.is_some_and(|at| now < at + span);
+        let answers = |node| is_recent(node, self.peers.answered(node));
+        // A witness without memory cannot know who was left behind. Its answer counts if nobody is left who may know.
+        let vouches =
+            |node| is_recent(node, self.peers.vouched(node)) || (self.rules.is_new(node) && answers(node));
+        self.standing = match panel.is_majority(vouches) || panel.all().iter().copied().all(answers) {
+            true => Standing::Current,
+            false => Standing::Doubtful,
+        };
+    }
+
     /// An observer has none, and neither has a witness that was replaced.
     pub(super) fn has_vote(&self) -> bool {
         self.rules.panel.seat(self.me).is_some()
@@ -328,7 +385,10 @@ impl Witness {
         Between::Digest(Digest {
             boot: self.boot,
             number,
-            echo: self.peers.last_sign(to),
+            echo: match self.peers.is_left_behind(to) {
+                true => (0, 0),
+                false => self.peers.last_sign(to),
+            },
             ready: self.is_ready(),
             ended: (self.log_end(), self.ledger.ended()),
             sums,
@@ -340,7 +400,13 @@ impl Witness {
     }
 
     pub(super) fn send(&mut self, to: NodeId, message: Between) {
-        self.out.push_back(Effect::Send(to, message));
+        let tells_nothing = matches!(
+            message,
+            Between::Digest(_) | Between::Recover { .. } | Between::Ask(_) | Between::Since { .. }
+        );
+        if tells_nothing || self.is_current() {
+            self.out.push_back(Effect::Send(to, message));
+        }
     }
 
     pub(super) fn send_all(&mut self, message: &Between) {

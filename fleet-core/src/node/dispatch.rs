@@ -30,6 +30,9 @@ impl Node {
         act: impl FnOnce(&mut Parts<'_>, &mut Context<'_>) -> R,
     ) -> R {
         self.refill_budget(now);
+        if let Some(coordinator) = &mut self.coordinator {
+            coordinator.see_standing(now);
+        }
         let scheme: &dyn PriorityScheme = match &self.scheme {
             Some(custom) => &*custom.0,
             None => &self.config.scheme,
@@ -235,7 +238,7 @@ impl Parts<'_> {
             robot.handle_timeout(cx);
         }
         if let Some(coordinator) = &mut self.coordinator {
-            coordinator.handle_timeout(cx);
+            coordinator.handle_timeout(self.extensions.disk.is_slow, cx);
         }
     }
 }

@@ -412,7 +412,7 @@ impl Node {
     }
 
     /// The others have let it in. It begins anew, with what it remembers of tasks.
-    fn enter(&mut self, now: Time, travel: &mut dyn Travel) {
+    pub(super) fn enter(&mut self, now: Time, travel: &mut dyn Travel) {
         let (boot, config) = (self.boot, &self.config);
         if let Some(robot) = &self.robot {
             self.robot = Some(robot.begin_anew(boot, self.gate.first_ask(), config));
@@ -452,7 +452,7 @@ impl Node {
     }
 
     /// Stops taking part: the body stops, and nothing is said any more but to the gate.
-    fn leave(&mut self, now: Time, travel: &mut dyn Travel) {
+    pub(super) fn leave(&mut self, now: Time, travel: &mut dyn Travel) {
         if !core::mem::replace(&mut self.gate.inside, false) {
             return;
         }

@@ -43,6 +43,8 @@ pub(super) struct Extensions {
     pub(super) observer: Option<super::observer::Observer>,
     pub(super) observers: super::observer::Observers,
     pub(super) apart: super::cut_off::Apart,
+    pub(super) attendance: super::absence::Attendance,
+    pub(super) disk: super::disk::Disk,
 }
 
 impl Extensions {

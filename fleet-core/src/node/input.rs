@@ -20,6 +20,7 @@ impl Node {
     pub fn handle_frame(&mut self, now: Time, from: NodeId, frame: &[u8], travel: &mut dyn Travel) {
         self.note(|| Input::Frame(now, from, frame));
         self.see_absence(now, true);
+        self.obey_absences();
         if let Err(error) = self.read_frame(now, from, frame, travel) {
             self.drops.add_unreadable(error, frame, from);
         }
@@ -106,6 +107,7 @@ impl Node {
     fn finish_input(&mut self, now: Time, travel: &mut dyn Travel) {
         self.see_congestion(now);
         self.step_succession(now, travel);
+        self.step_absences(now, travel);
         self.submit_found(now);
         self.step_requests(now, travel);
     }

@@ -11,6 +11,7 @@
 //!
 //! The other methods only return what the node knows.
 
+mod absence;
 mod allocator;
 mod briefing;
 mod calendar;
@@ -21,6 +22,7 @@ mod commands;
 mod commitments;
 mod confirmation;
 mod cut_off;
+mod disk;
 mod dispatch;
 mod documents;
 mod drops;
@@ -292,6 +294,7 @@ impl Node {
         if let Some(last) = started.max().filter(|last| *last >= self.boot) {
             self.count_from(last.saturating_add(1));
         }
+        Entry::remove_dropped(&mut entries, self.id);
         self.recover_seat(&mut entries);
         self.extensions.recover(&mut entries);
         if self.coordinator.is_none() && self.extensions.rotation.edition.is_some() {
@@ -309,6 +312,7 @@ impl Node {
         if let Some(coordinator) = &mut self.coordinator {
             coordinator.recover(entries, &self.config);
         }
+        self.obey_absences();
         Ok(self)
     }
 
@@ -388,9 +392,10 @@ impl Node {
     /// Returns whether this node leads: it is a witness, has its memory, and takes all witnesses before it for lost.
     ///
     /// The order is that of the settings. But a witness that some robots do not reach, while another one hears them, comes
-    /// after the witnesses that fewer robots fail to reach.
+    /// after the witnesses that fewer robots fail to reach. Among equals, one with a [slow disk](Self::set_slow_disk) comes last.
     pub fn leads(&self, now: Time) -> bool {
         self.takes_part()
+            && !self.journal_fails()
             && self
                 .coordinator
                 .as_ref()

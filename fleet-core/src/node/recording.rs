@@ -70,6 +70,7 @@ pub(super) enum Input<'a> {
     AskEnd(Time, TaskId),
     AskRobots(Time),
     Message(Option<NodeId>, Vec<u8>),
+    Disk { is_slow: bool, fails: bool },
 }
 
 /// The inputs of a coordinator between two calls of [`Node::take_recording`], with a checksum of its decisions.

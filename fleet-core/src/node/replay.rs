@@ -160,6 +160,7 @@ impl Replay {
             Input::AskEnd(now, task) => _ = node.as_mut()?.ask_end(now, task, travel),
             Input::AskRobots(now) => _ = node.as_mut()?.ask_for_robots(now, travel),
             Input::Message(to, bytes) => _ = node.as_mut()?.send_message(to, bytes),
+            Input::Disk { is_slow, fails } => node.as_mut()?.set_disk(is_slow, fails),
             Input::Marker(marker) => node.as_mut()?.handle_marker(marker),
             Input::Strategy(now, strategy) => node.as_mut()?.set_strategy(now, strategy, travel),
             Input::Witnesses(now, edition, old, new) => {

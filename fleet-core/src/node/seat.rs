@@ -115,7 +115,7 @@ impl Node {
         parts.halts.retire(self.id.robot(), &parts.store);
         parts.resources.forget_as_witness();
         parts.movement.begin_anew(false);
-        (parts.orders, parts.observers) = Default::default();
+        (parts.orders, parts.observers, parts.attendance) = Default::default();
     }
 }
 

@@ -53,10 +53,12 @@ pub(crate) const HALTS: &str = "fleet-core/halts";
 pub(crate) const RECEIPTS: &str = "fleet-core/receipts";
 /// The document with the set of witnesses, if the fleet [replaces](crate::Succession) them.
 pub(crate) const WITNESSES: &str = "fleet-core/witnesses";
+/// The document with the witnesses that [stay away](crate::ledger::absence).
+pub(crate) const ABSENCES: &str = "fleet-core/absences";
 /// The kind of the store's frames.
 pub(crate) const KIND: u8 = 65;
 /// The node's own documents change often, so no event tells of them. They do not count towards [`MAX_DOCUMENTS`].
-const OWN: [&[&str]; 2] = [&FLOOR, &[HALTS, RECEIPTS, WITNESSES]];
+const OWN: [&[&str]; 2] = [&FLOOR, &[HALTS, RECEIPTS, WITNESSES, ABSENCES]];
 /// Several witnesses can each create a last document at the same time, so a node has room for more than the limit.
 const ROOM: usize = 2 * MAX_DOCUMENTS;
 

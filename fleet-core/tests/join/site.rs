@@ -28,6 +28,8 @@ struct Process {
 pub(crate) struct Site {
     pub(crate) now: Time,
     processes: Vec<Process>,
+    /// Pairs of processes between which nothing gets through.
+    parted: Vec<[usize; 2]>,
     queue: VecDeque<(usize, Destination, Vec<u8>)>,
     /// The last frame of each kind that each process has sent.
     last: BTreeMap<(usize, &'static str), Vec<u8>>,
@@ -56,6 +58,7 @@ impl Site {
         Site {
             now: Time::from_secs(100),
             processes: Vec::new(),
+            parted: Vec::new(),
             queue: VecDeque::new(),
             last: BTreeMap::new(),
             journals: BTreeMap::new(),
@@ -99,6 +102,10 @@ impl Site {
 
     pub(crate) fn cut(&mut self, place: usize, cut: bool) {
         self.processes[place].cut = cut;
+    }
+
+    pub(crate) fn cut_between(&mut self, one: usize, other: usize) {
+        self.parted.extend([[one, other], [other, one]]);
     }
 
     /// From now on it is a program of the first version.
@@ -214,7 +221,7 @@ impl Site {
         };
         let kind = wire::kind(frame).map(|kind| KINDS[kind]);
         let unknown = process.old && matches!(kind, Some("introduction" | "recall"));
-        let linked = process.up && !process.cut && !sender.cut;
+        let linked = process.up && !process.cut && !sender.cut && !self.parted.contains(&[from, k]);
         // A transport does not give a node what is from its own name.
         is_meant && linked && !unknown && process.node.id() != sender.node.id()
     }

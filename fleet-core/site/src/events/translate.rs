@@ -70,6 +70,7 @@ fn note(event: &Event, names: &dyn Names) -> Option<LogEvent> {
         Event::Leader(Some(leader)) => (false, format!("{} leads", names.node(*leader))),
         Event::Leader(None) => (true, "no orchestrator leads".to_owned()),
         Event::WitnessSilent(node) => (true, format!("{} is silent", names.node(*node))),
+        Event::LeftBehind(node) => (true, format!("{} is left behind", names.node(*node))),
         Event::WitnessHeard(node) => (false, format!("{} is heard again", names.node(*node))),
         Event::Majority(true) => (false, "a majority of the orchestrators is heard".to_owned()),
         Event::Majority(false) => (true, "no majority of the orchestrators is heard".to_owned()),

@@ -109,6 +109,15 @@ pub struct Status {
     /// Those of them that it does not hear. While they are the majority, the status may be out of date.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub misses: Vec<String>,
+    /// What is wrong with the disks of programs, by their names.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub disks: BTreeMap<String, String>,
+    /// Whether this orchestrator cannot write its journal. It sends nothing to the fleet then.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub journal_fails: bool,
+    /// The orchestrators that were away for too long. Each gets its tasks anew when it is back.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub left_behind: Vec<String>,
 }
 
 impl Status {
@@ -155,6 +164,8 @@ impl Status {
                 .filter_map(observed)
                 .collect(),
             misses: node.silent_witnesses().filter_map(observed).collect(),
+            journal_fails: node.journal_fails(),
+            left_behind: node.left_behind().map(names::node).collect(),
             orchestrator: names::node(node.id()),
             boot: node.boot(),
             ready: Some(node.is_ready()),

@@ -79,6 +79,8 @@ pub struct SettingsFile {
     pub lists: ListsTable,
     /// Timings other than the defaults.
     pub timing: Timing,
+    /// The most tasks that a witness keeps, ended ones included. Default: a million.
+    pub max_tasks: Option<usize>,
     /// The robot that this program runs.
     pub robot: RobotTable,
     health: Option<IgnoredAny>,

@@ -397,6 +397,10 @@ fn config(file: &SettingsFile) -> Result<Config, Wrong> {
     config.chargers = places(&file.chargers);
     config.refuges = places(&file.refuges);
     config.bandwidth = file.bandwidth;
+    if file.max_tasks == Some(0) {
+        return Err(Wrong::new("max_tasks", "must be 1 or more"));
+    }
+    config.limits.tasks = file.max_tasks.unwrap_or(config.limits.tasks);
     config.check()?;
     Ok(config)
 }

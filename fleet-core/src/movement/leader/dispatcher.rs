@@ -2,6 +2,7 @@
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
+use core::time::Duration;
 
 use ordered_float::OrderedFloat;
 
@@ -25,6 +26,7 @@ use crate::movement::table::Table;
 use crate::planted::{self, Bug};
 use crate::random::Random;
 use crate::sorted::{Sort, SortedMap, SortedSet};
+use crate::time::Time;
 
 /// One step begins no search after it has checked this many legs. It looks for better ways only within a tenth of that.
 const WORK: usize = 20_000;
@@ -86,6 +88,13 @@ impl Dispatcher {
             .get(&robot)
             .and_then(|slot| self.router.timetable[*slot].next());
         next.is_some_and(|next| next.action == Action::Drive)
+    }
+
+    /// For how long `robot` has been in the queue of a gate.
+    pub(super) fn queued(&self, robot: RobotId, now: Time) -> Option<Duration> {
+        let trip = &self.router.trips[*self.slots.get(&robot)?];
+        let since = trip.awaited_gate().and(trip.queued_since)?;
+        Some(Duration::try_from_secs_f64(now.as_secs_f64() - since).unwrap_or_default())
     }
 
     /// If `robot` is on its way to work: the gate in whose queue it is, or the passage or the stop that is close ahead.

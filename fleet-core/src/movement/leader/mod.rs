@@ -434,6 +434,7 @@ impl Leader {
                     .collect(),
                 is_silent: scene.as_ref().is_some_and(|scene| !scene.hears(robot)),
                 wait: scene.as_ref().and_then(|scene| scene.wait(robot, SHOWN)),
+                queued: scene.as_ref().and_then(|_| self.dispatcher.queued(robot, now)),
             })
         };
         let lost = self.lost.iter();

@@ -79,12 +79,10 @@ impl Sim {
     /// Whether a majority of several witnesses would be without memory if `witness` were.
     fn needs_memory_of(&self, witness: NodeId) -> bool {
         let witnesses = self.config.witnesses.len();
-        let others = self
-            .human_errors
-            .forgetful
-            .iter()
-            .filter(|other| **other != witness);
-        witnesses > 1 && others.count() >= witnesses / 2
+        let mut others = self.human_errors.forgetful.clone();
+        others.extend(self.slots.iter().flat_map(|slot| slot.node.left_behind()));
+        others.remove(&witness);
+        witnesses > 1 && others.len() >= witnesses / 2
     }
 
     /// Whether a second process without memory waits to take the place of the one in `slot`, which has a memory.

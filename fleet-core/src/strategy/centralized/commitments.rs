@@ -35,17 +35,21 @@ impl Coordinator {
                 lacks,
             } => {
                 let own = |commitment: &Commitment| commitment.robot() == from.robot();
-                if commitments.iter().all(own) && self.store_all(from, boot, &commitments, cx) {
+                if commitments.iter().all(own) && self.store_all((from, boot), false, &commitments, cx) {
                     self.facts.send_content(from, &lacks, cx);
                     self.facts
                         .answer_robot(from.robot(), (boot, ask), &commitments, cx);
                 }
             }
-            CommitmentMessage::Share { boot, commitments } if cx.config.is_witness(from) => {
-                self.store_all(from, boot, &commitments, cx);
-                for commitment in commitments.iter().filter(|it| it.is_valid()) {
-                    self.facts.commitments.note_witness(commitment.key, from, boot);
+            CommitmentMessage::Share {
+                boot,
+                mut commitments,
+            } if cx.config.is_witness(from) => {
+                if self.facts.witness.has_left_behind(from) {
+                    // The others may be over, and forgotten here.
+                    commitments.retain(|theirs| self.facts.commitments.get(theirs.key).is_some());
                 }
+                self.store_all((from, boot), true, &commitments, cx);
                 // The others are shared with each heartbeat.
                 let is_news = |theirs: &Commitment| {
                     let mine = self.facts.commitments.get(theirs.key)?;
@@ -71,8 +75,8 @@ impl Coordinator {
     /// Returns whether all were stored.
     fn store_all(
         &mut self,
-        from: NodeId,
-        boot: u32,
+        from: (NodeId, u32),
+        is_witness: bool,
         commitments: &[Commitment],
         cx: &mut Context<'_>,
     ) -> bool {
@@ -82,7 +86,9 @@ impl Coordinator {
             let has_room = table.len() < cx.config.limits.tasks * 2 || table.get(commitment.key).is_some();
             if has_room && commitment.is_valid() {
                 self.store_commitment(commitment, cx);
-                self.facts.commitments.note_holder(commitment.key, from, boot);
+                self.facts
+                    .commitments
+                    .note_holder(commitment.key, from, is_witness);
             } else {
                 has_all = false;
             }
@@ -96,7 +102,8 @@ impl Coordinator {
         let state = |one: &Commitment| (one.stops_done(), one.report.load, one.is_cleared);
         let known = facts.commitments.get(commitment.key);
         let (before, work) = known.map_or_else(Default::default, |one| (state(one), one.report.work));
-        let Some(joined) = facts.commitments.join(commitment, cx.now.time) else {
+        let uptime = facts.witness.uptime(cx.now.time);
+        let Some(joined) = facts.commitments.join(commitment, cx.now.time, uptime) else {
             return;
         };
         cx.out.store(Entry::Commitment(joined.clone().into()));
@@ -214,7 +221,8 @@ impl Coordinator {
             over.task().is_some_and(|task| ledger.state(task).is_some())
                 || (is_away && !over.is_over_by_report())
         };
-        facts.commitments.tidy(cx.now.time, cx.config.remember, is_needed);
+        let uptime = facts.witness.uptime(cx.now.time);
+        facts.commitments.tidy(uptime, cx.config.remember, is_needed);
         let open: Vec<Commitment> = facts.commitments.iter().cloned().collect();
         if !open.is_empty() {
             self.timers
@@ -313,6 +321,10 @@ impl Facts {
         told: &[Commitment],
         cx: &mut Context<'_>,
     ) {
+        // The robot would take a load on again that it has long put down.
+        if !self.witness.is_current() {
+            return;
+        }
         let others = self.commitments.of_robot(robot).map(|open| &open.commitment);
         let others = others.filter(|other| told.iter().all(|one| one.key != other.key));
         let stored = told.iter().filter_map(|one| self.commitments.get(one.key));
@@ -340,6 +352,10 @@ impl Facts {
     }
 
     fn share(&self, witnesses: &[NodeId], commitments: Vec<Commitment>, cx: &mut Context<'_>) {
+        // A witness gets its memory only after it has shown which commitments it has.
+        if !self.witness.is_current() && self.witness.is_ready() {
+            return;
+        }
         let boot = self.witness.boot();
         for commitments in cx.config.limits.batches(commitments, |_| Commitment::BYTES) {
             let message = CommitmentMessage::Share { boot, commitments };

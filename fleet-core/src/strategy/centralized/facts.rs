@@ -173,9 +173,10 @@ impl Facts {
     }
 
     /// Gives the witness the statement for its sign of life, if one is due.
-    pub(super) fn state_reach(&mut self, cx: &Context<'_>) {
+    pub(super) fn state_fitness(&mut self, has_slow_disk: bool, cx: &Context<'_>) {
         if self.witness.is_sign_due(cx.now.time) {
-            let statement = self.reach.statement(&self.members, cx.now.time, cx.config);
+            let mut statement = self.reach.statement(&self.members, cx.now.time, cx.config);
+            statement.handicap += u32::from(has_slow_disk);
             self.witness.state(statement, cx.now.time);
         }
     }

@@ -144,7 +144,7 @@ impl Coordinator {
             self.see_team(task, cx);
         }
         let accepted = before.is_some_and(TaskState::is_accepted);
-        if !accepted && after.is_accepted() {
+        if !accepted && after.is_accepted() && self.is_news(task) {
             cx.out.event(Event::Accepted(task));
             self.facts.report_if_cut_off(task, cx);
             self.see_team(task, cx);
@@ -158,6 +158,11 @@ impl Coordinator {
             _ if after.settled => self.ended(task, after, cx),
             _ => self.withdraw(task, cx),
         }
+    }
+
+    /// Not if this witness has learnt only a tombstone: the others told of that task when it ended.
+    fn is_news(&self, task: TaskId) -> bool {
+        self.facts.record(task).is_some() || self.facts.witness.others().is_empty()
     }
 
     /// A task has come, changed or ended. If it waits, or others wait for it, urgency may pass in another way.
@@ -279,7 +284,9 @@ impl Coordinator {
                 self.horizon.stir(owner, facts, cx);
             }
         }
-        emit_state(task, state, None, cx);
+        if self.is_news(task) {
+            emit_state(task, state, None, cx);
+        }
         self.rally(task, cx);
         for follower in self.facts.tasks.take_followers(task) {
             if let Some(row) = self.facts.tasks.get_mut(follower) {

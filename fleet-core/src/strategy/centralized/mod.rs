@@ -97,6 +97,7 @@ use crate::condition::Condition;
 use crate::config::Config;
 use crate::context::{Context, Moment};
 use crate::ids::{NodeId, RobotId, TaskId};
+use crate::ledger::absence::Absences;
 use crate::ledger::{self, Phase, Said, TaskRecord, Witness};
 use crate::membership::{HaltState, Member};
 use crate::message::briefing::Briefing;
@@ -137,6 +138,7 @@ impl Coordinator {
     pub(crate) fn new(me: NodeId, boot: u32, config: &Config) -> Self {
         let mut facts = Facts::new(Witness::new(me, boot, config.rules()), config.strategy);
         facts.witness.set_frame_limit(config.limits.frame);
+        facts.witness.expect_absences(false);
         Coordinator {
             facts,
             horizon: Horizon::default(),
@@ -164,6 +166,9 @@ impl Coordinator {
         let (me, boot) = (facts.witness.id(), facts.witness.boot());
         facts.witness = Witness::recovered(me, boot, config.rules(), entries);
         facts.witness.set_frame_limit(config.limits.frame);
+        facts
+            .witness
+            .expect_absences(facts.commitments.iter().next().is_some());
         let tasks: Vec<TaskId> = facts.witness.ledger().iter().map(|(task, _)| task).collect();
         tasks.into_iter().for_each(|task| facts.know(task));
     }
@@ -173,7 +178,7 @@ impl Coordinator {
             .facts
             .services
             .memory()
-            .chain(self.facts.commitments.memory());
+            .chain(self.facts.commitments.memory(&self.facts.witness));
         self.facts.witness.memory().chain(of_robots)
     }
 
@@ -298,6 +303,14 @@ impl Coordinator {
         self.facts.commitments.forget_witnesses();
     }
 
+    pub(crate) fn obey_absences(&mut self, absences: &Absences) {
+        self.facts.witness.obey_absences(absences);
+    }
+
+    pub(crate) fn see_standing(&mut self, now: Time) {
+        self.facts.witness.see_standing(now);
+    }
+
     pub(crate) fn can_complete_change(&self, now: Time) -> bool {
         self.facts.witness.can_complete_change(now)
     }
@@ -337,7 +350,11 @@ impl Coordinator {
 
     /// What has changed of tasks since this was last asked.
     pub(crate) fn take_postings(&mut self) -> Vec<Posting> {
-        self.posts.take(&self.facts)
+        // Nobody would end a task on the robots' boards that the other witnesses have forgotten.
+        match self.facts.witness.is_current() {
+            true => self.posts.take(&self.facts),
+            false => Vec::new(),
+        }
     }
 
     /// The briefings that are to be sent now.
@@ -360,10 +377,10 @@ impl Coordinator {
         times.into_iter().flatten().min()
     }
 
-    pub(crate) fn handle_timeout(&mut self, cx: &mut Context<'_>) {
+    pub(crate) fn handle_timeout(&mut self, has_slow_disk: bool, cx: &mut Context<'_>) {
         let now = cx.now.time;
         let is_due = |time: Option<Time>| time.is_some_and(|time| time <= now);
-        self.facts.state_reach(cx);
+        self.facts.state_fitness(has_slow_disk, cx);
         self.facts.witness.tick(now);
         self.end_recall(cx);
         loop {

@@ -101,7 +101,7 @@ impl Reach {
         };
         Statement {
             features: Features::OWN,
-            unreached: self.0.values().filter(lasts).count() as u32,
+            handicap: 2 * self.0.values().filter(lasts).count() as u32,
             heard: sum(members, now, config),
         }
     }
