@@ -121,6 +121,10 @@ fn a_column_with_places_is_not_left_out() {
         "id,site,destination\na,0,3\n",
         &["destination: seems to have places"],
     );
+    for (x, y) in [("x_end", "y_end"), ("X2", "Y2"), ("Ziel-X [m]", "Ziel-Y [m]")] {
+        let file = format!("id,x,y,{x},{y},load\na,0.5,0.5,2.5,0.5,1\n");
+        refuses("", &file, &["seems to have places with", "to_x and to_y"]);
+    }
     // The map has a cell with the number 2, and no town.
     reads("", "id,site,pieces,destination\na,R1,2,Graz\n", &["a R1"]);
     let [_, bad, _] = read_with(

@@ -43,6 +43,19 @@ pub(super) fn check(reading: &Reading, words: &Words<'_>, map: Option<&SiteMap>)
     let is_place = |cell: &&String| {
         !is_number(cell) && places.contains(&words.meaning("to_site", cell).unwrap_or(cell).to_lowercase())
     };
+    let has_numbers = |column: &&LeftOut| column.cells.iter().any(|cell| is_number(cell));
+    let numbers = Vec::from_iter(reading.left_out.iter().filter(has_numbers));
+    let has_end = has(&["to_x", "to_y", "to_site"]);
+    for x in numbers.iter().filter(|_| !has_end) {
+        if let Some(y) = numbers.iter().find(|y| are_x_and_y(&x.heading, &y.heading)) {
+            let [x, y] = [x, y].map(|column| String::from_iter(column.heading.chars().take(64)));
+            let message = format!(
+                "seems to have places with {y:?}, but both would be left out. If robots are to go there, call them to_x and to_y, or write in the \
+                 settings file: [lists] columns = {{ {x:?} = \"to_x\", {y:?} = \"to_y\" }}. If not, write: [lists] ignore = [{x:?}, {y:?}]"
+            );
+            return Err(Wrong::new(x, message));
+        }
+    }
     for LeftOut { heading, cells, .. } in &reading.left_out {
         let is_blank =
             |cell: &&String| crate::names::means_nothing(cell) || words.meaning("to_site", cell) == Some("");
@@ -60,7 +73,7 @@ pub(super) fn check(reading: &Reading, words: &Words<'_>, map: Option<&SiteMap>)
             Some(place) if 2 * filled().filter(is_place).count() >= filled().count() => {
                 format!("has places, such as '{place}'")
             }
-            _ if !has(&["to_x", "to_y", "to_site"]) && names_an_end(heading) && can_be_places() => {
+            _ if !has_end && names_an_end(heading) && can_be_places() => {
                 format!("seems to have places, such as '{first:.64}'")
             }
             _ => continue,
@@ -73,6 +86,13 @@ pub(super) fn check(reading: &Reading, words: &Words<'_>, map: Option<&SiteMap>)
         return Err(Wrong::new(heading, message));
     }
     Ok(())
+}
+
+/// Whether two headings differ only in one letter, which is x in the first and y in the second.
+fn are_x_and_y(first: &str, second: &str) -> bool {
+    let (first, second) = (first.to_lowercase(), second.to_lowercase());
+    let differences = first.chars().zip(second.chars()).filter(|(a, b)| a != b);
+    first.len() == second.len() && differences.eq([('x', 'y')])
 }
 
 fn names_an_end(heading: &str) -> bool {
