@@ -10,6 +10,8 @@ mod blocklist;
 #[cfg(feature = "tls")]
 pub mod certs;
 mod clock;
+#[cfg(feature = "tls")]
+mod folders;
 pub mod key;
 pub mod link;
 pub mod offload;

@@ -35,6 +35,7 @@ pub struct Tls {
     /// The list of valid certificates. Nodes that are not in it can neither send nor receive anything.
     pub access: Access,
     identity: Identity,
+    begins: UtcTime,
     expires: UtcTime,
     names_address: bool,
 }
@@ -56,8 +57,9 @@ impl Tls {
         .map(|file| folder.join(file));
         let list = Access::read(&access)?;
         let tls = Tls::new(certificate, key, root, list)?;
-        if tls.expires <= now {
-            return Err(unfit(&tls.certificate, "it has expired: issue or rotate it"));
+        // A clock that is behind may be set in a moment.
+        if let Some(why) = tls.why_invalid(now).filter(|_| tls.expires <= now) {
+            return Err(unfit(&tls.certificate, why));
         }
         if tls.access.holder(&tls.identity.to_string()).is_none() {
             let why = format!(
@@ -116,6 +118,7 @@ impl Tls {
             authority,
             access,
             identity,
+            begins: UtcTime::from_secs(own.validity().not_before.timestamp()),
             expires,
             names_address,
         })
@@ -128,6 +131,18 @@ impl Tls {
     pub fn reload(&self) -> Result<Self, CertsError> {
         let old = self.clone();
         Tls::new(old.certificate, old.key, old.authority, old.access)
+    }
+
+    /// Returns why the certificate is not valid by a clock that shows `now`, and what to do. `None` if it is valid.
+    pub fn why_invalid(&self, now: UtcTime) -> Option<String> {
+        let (begins, expires) = (self.begins, self.expires);
+        if expires <= now {
+            let why = format!("it has expired on {expires}, and this machine's clock shows {now}");
+            return Some(why + ": renew it, or set the clock");
+        }
+        (now < begins).then(|| {
+            format!("it is valid from {begins} on, and this machine's clock shows {now}: set the clock")
+        })
     }
 
     /// Returns the identity of this node, as its certificate names it.

@@ -73,7 +73,7 @@ impl SignedAccess {
         })
     }
 
-    /// Returns the ids of the holders whose certificates in `admitted` have all been revoked, or have expired.
+    /// Returns the ids of the holders whose certificates in `admitted` have all been revoked.
     pub fn revoked_holders<'a>(&self, admitted: &'a Access) -> impl Iterator<Item = &'a str> {
         let valid: BTreeSet<&str> = self.still_valid(admitted).map(Identity::id).collect();
         admitted

@@ -147,7 +147,7 @@ impl Authority {
         &self.index.certificates
     }
 
-    /// Returns the certificates that are valid at `now`. `access.json` has the same list.
+    /// Returns the certificates that are valid at `now`, or can be [renewed](Self::renew). `access.json` has the same list.
     pub fn access(&self, now: UtcTime) -> Access {
         self.index.access(&self.fleet, now)
     }
@@ -166,13 +166,14 @@ impl Authority {
         list.sign(self.issuer.key())
     }
 
-    /// Issues the latest certificate of a holder again, with a new key and a new end, into a new folder.
+    /// Issues the latest certificate of a holder again, with a new key and a new end, into a new folder. That works also
+    /// after it has expired.
     ///
     /// The certificate keeps its common name, so no access list changes. The former key works until its certificate
     /// expires: after a theft, [rotate](Self::rotate) and [revoke](Self::revoke).
     ///
     /// # Errors
-    /// If the holder has no valid certificate, or a file cannot be written.
+    /// If the holder has no certificate or only revoked ones, or a file cannot be written.
     pub fn renew(
         &mut self,
         of: &Identity,
@@ -203,7 +204,7 @@ impl Authority {
     /// holder stays in contact.
     ///
     /// # Errors
-    /// As [`issue`](Self::issue), and if the holder has no valid certificate. Then call `issue`.
+    /// As [`issue`](Self::issue), and if the holder has no certificate or only revoked ones. Then call `issue`.
     pub fn rotate(
         &mut self,
         of: &Identity,
@@ -227,7 +228,7 @@ impl Authority {
     /// file.
     ///
     /// # Errors
-    /// If no valid certificate has this name.
+    /// If no certificate that is valid, or can be renewed, has this name.
     pub fn revoke(&mut self, name: &str, now: UtcTime) -> Result<Vec<Identity>, CertsError> {
         let is_meant = |issued: &Issued| {
             let identity = &issued.identity;
@@ -236,7 +237,7 @@ impl Authority {
         let before = self.index.clone();
         let mut revoked = Vec::new();
         for issued in &mut self.index.certificates {
-            if is_meant(issued) && issued.holds(now) {
+            if is_meant(issued) && before.stands(issued, now) {
                 issued.revoked = Some(now);
                 revoked.push(issued.identity.clone());
             }

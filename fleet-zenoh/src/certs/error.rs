@@ -46,7 +46,7 @@ pub enum CertsError {
     /// id, so each id belongs to one holder.
     #[error("`id` is that of {0} already: rotate that certificate, revoke it, or take another id")]
     Taken(Identity),
-    /// No valid certificate has this name. The value is the name.
+    /// No certificate has this name that is valid, or can be renewed. The value is the name.
     #[error("there is no certificate `{0}` that holds: `list` names them")]
     Unknown(String),
     /// The authority has used up its serial numbers.

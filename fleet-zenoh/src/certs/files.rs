@@ -45,7 +45,8 @@ pub(crate) fn replace(path: &Path, text: &str) -> Result<(), CertsError> {
     let mut file = File::create(&new).map_err(failed("create", &new))?;
     file.write_all(text.as_bytes()).map_err(failed("write", &new))?;
     file.sync_all().map_err(failed("sync", &new))?;
-    fs::rename(&new, path).map_err(failed("replace", path))
+    fs::rename(&new, path).map_err(failed("replace", path))?;
+    crate::folders::sync_beside(path).map_err(failed("sync the folder of", path))
 }
 
 /// Makes a file that nobody but its owner can read.

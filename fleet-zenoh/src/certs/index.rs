@@ -83,19 +83,27 @@ impl Index {
             .find(|issued| issued.identity.id() == id && issued.holds(now))
     }
 
-    /// The latest certificate of its holder that still holds.
-    pub(super) fn latest(&self, role: Role, id: &str, now: UtcTime) -> Option<&Issued> {
-        let of = |issued: &&Issued| issued.identity.role() == role && issued.identity.id() == id;
-        let mut holding = self
+    /// Whether `issued` holds, or has only expired and is the last one with its id. Such a one can be renewed.
+    pub(super) fn stands(&self, issued: &Issued, now: UtcTime) -> bool {
+        let mut same_id = self
             .certificates
             .iter()
-            .filter(of)
-            .filter(|issued| issued.holds(now));
-        holding.next_back()
+            .filter(|other| other.identity.id() == issued.identity.id());
+        issued.holds(now) || (issued.state(now) == State::Expired && same_id.next_back() == Some(issued))
     }
 
+    /// The latest certificate of its holder that [stands](Self::stands).
+    pub(super) fn latest(&self, role: Role, id: &str, now: UtcTime) -> Option<&Issued> {
+        let of = |issued: &&Issued| issued.identity.role() == role && issued.identity.id() == id;
+        self.certificates
+            .iter()
+            .filter(of)
+            .rfind(|issued| self.stands(issued, now))
+    }
+
+    /// TLS refuses a certificate that has expired. It stays on the list, so that its renewal needs no restart.
     pub(super) fn access(&self, fleet: &FleetId, now: UtcTime) -> Access {
-        let holding = self.certificates.iter().filter(|issued| issued.holds(now));
-        Access::new(fleet.clone(), holding.map(|issued| issued.identity.clone()))
+        let standing = self.certificates.iter().filter(|issued| self.stands(issued, now));
+        Access::new(fleet.clone(), standing.map(|issued| issued.identity.clone()))
     }
 }

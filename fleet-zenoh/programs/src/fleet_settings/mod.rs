@@ -3,7 +3,6 @@
 pub(crate) mod text;
 
 use std::collections::BTreeMap;
-use std::fs;
 use std::path::Path;
 
 use fleet_core::settings::Parameters;
@@ -37,9 +36,9 @@ pub(crate) fn export(parameters: &Parameters, data: &Path, name: &str) {
         parameters.version()
     );
     let path = data.join(format!("{name}.parameters.json"));
-    let new = path.with_extension("new");
-    let written = fs::write(&new, format!("{:#}\n", to_json(&Exported::of(parameters))));
-    if let Err(error) = written.and_then(|()| fs::rename(&new, &path)) {
+    if let Err(error) =
+        fleet_files::durable::replace(&path, format!("{:#}\n", to_json(&Exported::of(parameters))))
+    {
         warn!("data: {}: {error}", path.display());
     }
 }

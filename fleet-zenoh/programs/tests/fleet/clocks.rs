@@ -28,7 +28,7 @@ fn ahead(name: &str) -> f64 {
     }
 }
 
-fn library() -> Option<PathBuf> {
+pub(crate) fn library() -> Option<PathBuf> {
     let libraries = fs::read_dir("/usr/lib").ok()?.flatten().map(|entry| entry.path());
     let mut found = libraries.map(|folder| folder.join("faketime/libfaketime.so.1"));
     let found = found.find(|path| path.exists());

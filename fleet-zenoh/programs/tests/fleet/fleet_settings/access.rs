@@ -1,6 +1,7 @@
 //! Access lists and certificates change while the fleet works.
 
 use std::fs;
+use std::io::{BufRead, BufReader};
 use std::path::Path;
 use std::process::Stdio;
 use std::time::{Duration, SystemTime};
@@ -110,6 +111,68 @@ fn the_data_folder_keeps_a_revocation_if_access_json_cannot_be_replaced() {
     fs::write(&list, fs::read(&list).unwrap()).unwrap();
     restart(&mut fleet);
     assert!(!is_admitted(&fleet));
+}
+
+#[test]
+fn a_certificate_is_renewed_after_its_end_unless_it_is_revoked() {
+    let mut fleet = Fleet::secured("expiry", 1);
+    fleet.robots.clear();
+    let (authority, own) = (fleet.folder.join("authority"), fleet.certs("robot-1"));
+    let (now, day) = (SystemTime::now(), Duration::from_secs(86_400));
+    let install = |from: &str| {
+        for file in ["node.key", "node.pem"] {
+            fs::copy(
+                Path::new(&fleet.certs(from)).join(file),
+                Path::new(&own).join(file),
+            )
+            .unwrap();
+        }
+    };
+    let identity = Tls::open(own.as_ref(), now.into()).unwrap().identity().clone();
+    let valid_from = |from: SystemTime, into: &str| {
+        let mut authority = Authority::open(&authority).unwrap();
+        authority
+            .renew(&identity, Some(day), from.into(), fleet.certs(into).as_ref())
+            .unwrap();
+        install(into);
+    };
+    let certs = |arguments: &[&str]| {
+        fleet.ctl(&[&["certs", "--authority", authority.to_str().unwrap()], arguments].concat())
+    };
+
+    // To a robot whose clock is a week behind, its certificate is like this one.
+    valid_from(now + 7 * day, "early");
+    let mut robot = fleet.start_robot(1);
+    let mut said = BufReader::new(robot.0.stderr.take().unwrap())
+        .lines()
+        .map(Result::unwrap);
+    assert!(said.any(|line| line.contains("it is valid from") && line.contains("set the clock")));
+    drop(robot);
+
+    valid_from(now - 3 * day, "expired");
+    let (_, said) = fleet.start_robot(1).end();
+    assert!(
+        said.contains("has expired on") && said.contains("clock shows") && said.contains("renew it"),
+        "{said}"
+    );
+    // A list from the time in between must not lock the robot out.
+    assert!(certs(&["publish"]).status.success());
+    assert!(
+        certs(&["renew", "robot", "robot-1", "--into", &fleet.certs("renewed")])
+            .status
+            .success()
+    );
+    install("renewed");
+    let _robot = fleet.start_robot(1);
+    assert!(fleet.ctl_with(&["submit"], "id,x,y\nt,1,0\n").status.success());
+    until("the robot works", || (fleet.task("t").0 == "done").then_some(()));
+
+    valid_from(now - 3 * day, "expired-again");
+    assert!(certs(&["revoke", "robot", "robot-1"]).status.success());
+    for verb in ["renew", "rotate"] {
+        let refused = certs(&[verb, "robot", "robot-1", "--into", &fleet.certs("refused")]);
+        assert_eq!(refused.status.code(), Some(1), "{refused:?}");
+    }
 }
 
 #[test]
