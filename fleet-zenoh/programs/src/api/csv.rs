@@ -4,12 +4,13 @@ use std::sync::Arc;
 
 use fleet_core::limits::LOAD_DIMENSIONS;
 use fleet_files::recurrence::Timestamp;
-use fleet_site::protocol::TaskEvent;
+
+use crate::feed::Stored;
 
 /// With the byte order mark, Excel reads the file as UTF-8.
 const HEADER: &str = "\u{feff}time,task,what,robot,by,action,site,level,reason,result,stop,x,y,load,load_2,load_3,load_4,id\r\n";
 
-pub(super) fn table(events: &[Arc<TaskEvent>]) -> String {
+pub(super) fn table(events: &[Arc<Stored>]) -> String {
     let mut table = HEADER.to_owned();
     for event in events {
         let time = Timestamp::from_millisecond((event.at * 1e3) as i64);
@@ -59,6 +60,8 @@ fn text(text: &str) -> String {
 
 #[cfg(test)]
 mod tests {
+    use fleet_site::protocol::TaskEvent;
+
     use super::*;
 
     #[test]
@@ -68,6 +71,6 @@ mod tests {
         event.result = Some(" =A1, \"é\";@b\n+c - d".to_owned());
         event.load = vec![-1.0, 0.5];
         let row = "1970-01-01T00:00:01.5Z,\"'-1\",\"load\",,,,,,,\" '=A1, \"\"é\"\";'@b\n'+c - d\",,,,-1,0.5,,,\"\"\r\n";
-        assert_eq!(table(&[Arc::new(event)]), format!("{HEADER}{row}"));
+        assert_eq!(table(&[Arc::new(Stored::from(event))]), format!("{HEADER}{row}"));
     }
 }

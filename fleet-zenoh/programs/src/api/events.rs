@@ -45,7 +45,7 @@ pub(super) async fn serve(feeds: &Feeds, call: Call) -> Result<Response, Failure
             .map_err(|why| failure(StatusCode::CONFLICT, "after", why))?,
     };
     if header("accept").is_some_and(|accepted| accepted.starts_with(STREAM)) {
-        feed.read(&mut cursor, &kinds, 0).map_err(lost)?;
+        feed.read(&mut cursor, &kinds, 0).await.map_err(lost)?;
         let parts = stream::unfold(
             (feed, kinds, call.caller, cursor),
             |(feed, kinds, caller, mut cursor)| async {
@@ -62,9 +62,10 @@ pub(super) async fn serve(feeds: &Feeds, call: Call) -> Result<Response, Failure
     loop {
         let events = feed
             .read(&mut cursor, &kinds, limit.unwrap_or(LIMIT))
+            .await
             .map_err(lost)?;
         if !events.is_empty() || timeout_at(end, grown.changed()).await.is_err() {
-            let events = Vec::from_iter(events.iter().map(|event| &**event));
+            let events = Vec::from_iter(events.iter().map(|event| &***event));
             return Ok(([JSON], json!({ "events": events, "cursor": cursor }).to_string()).into_response());
         }
     }
@@ -74,9 +75,9 @@ pub(super) async fn serve(feeds: &Feeds, call: Call) -> Result<Response, Failure
 async fn next_part(feed: &Feed, kinds: &Kinds, caller: &Caller, cursor: &mut Cursor) -> Option<String> {
     let (mut grown, end) = (feed.watch(), Instant::now() + HEARTBEAT);
     while caller.stays() && feed.is_open() {
-        if let Some(event) = feed.read(cursor, kinds, 1).ok()?.first() {
+        if let Some(event) = feed.read(cursor, kinds, 1).await.ok()?.first() {
             // JSON has no line break, so users' text cannot begin another field.
-            return Some(format!("id: {cursor}\ndata: {}\n\n", to_json(&**event)));
+            return Some(format!("id: {cursor}\ndata: {}\n\n", to_json(&***event)));
         }
         if timeout_at(end, grown.changed()).await.is_err() {
             return Some(format!("id: {cursor}\n\n"));
@@ -92,6 +93,7 @@ fn lost(why: Lost) -> Failure {
             let message = format_args!("is too old: events after it are gone. {advice}");
             failure(StatusCode::GONE, "after", message)
         }
+        Lost::Unreadable(why) => failure(StatusCode::SERVICE_UNAVAILABLE, "", why),
         Lost::NotYet => {
             let message =
                 "is unknown here until the other orchestrators answer: ask again, or ask another one";

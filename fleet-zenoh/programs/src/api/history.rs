@@ -14,7 +14,7 @@ use serde_json::json;
 use super::refusal::failure;
 use super::request::Call;
 use super::{JSON, csv};
-use crate::feed::{Feed, Search};
+use crate::feed::{Feed, Search, Stored};
 use crate::names::{self, NameError};
 
 /// The most events in one file.
@@ -73,7 +73,7 @@ pub(super) async fn page(feed: Feed, call: Call) -> Result<Response, Failure> {
         let equals = events.iter().filter(|event| event.at == last.at);
         format!("{}_{}", last.at, equals.count())
     });
-    let events = Vec::from_iter(events.iter().skip(given).map(|event| &**event));
+    let events = Vec::from_iter(events.iter().skip(given).map(|event| &***event));
     Ok(([JSON], json!({ "events": events, "next": next }).to_string()).into_response())
 }
 
@@ -92,7 +92,7 @@ pub(super) async fn file(feed: Feed, call: Call) -> Result<Response, Failure> {
     Ok((headers, table.map_err(broken)?).into_response())
 }
 
-async fn find(feed: Feed, search: Search) -> Result<Vec<Arc<TaskEvent>>, Failure> {
+async fn find(feed: Feed, search: Search) -> Result<Vec<Arc<Stored>>, Failure> {
     if !feed.is_open() {
         let message = "this orchestrator has not joined the others yet, or cannot store events: ask again, or ask another one";
         return Err(failure(StatusCode::SERVICE_UNAVAILABLE, "", message));

@@ -23,6 +23,10 @@ impl Cursor {
         self.0.get(&origin).copied().unwrap_or_default()
     }
 
+    pub(super) fn names(&self, origin: Origin) -> bool {
+        self.0.contains_key(&origin)
+    }
+
     pub(super) fn origins(&self) -> impl Iterator<Item = Origin> {
         self.0.keys().copied()
     }

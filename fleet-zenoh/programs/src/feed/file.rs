@@ -7,7 +7,7 @@ use fleet_encryption::{Encrypted, Keys};
 use serde::{Deserialize, Serialize};
 
 use super::cursor::Origin;
-use super::log::Line;
+use super::line::Line;
 use super::restored::Restored;
 use crate::node;
 
@@ -32,8 +32,14 @@ pub(super) struct File {
 }
 
 impl File {
-    /// Opens the file and returns its lines. A copy of a file may lack numbers that were given, so it gets a new origin.
-    pub(super) fn open(path: &Path, keys: Keys, is_copy: bool) -> Result<(Self, Vec<Line>), String> {
+    /// Opens the file, and passes its lines to `each`. A copy of a file may lack numbers that were given, so it gets a new
+    /// origin.
+    pub(super) fn open(
+        path: &Path,
+        keys: Keys,
+        is_copy: bool,
+        mut each: impl FnMut(Line) -> Result<(), String>,
+    ) -> Result<Self, String> {
         let unfit = |error: &dyn std::fmt::Display| {
             format!(
                 "data: {}: {error}. Without this file, the orchestrator gets the events from the others",
@@ -42,24 +48,25 @@ impl File {
         };
         let storage = FileStorage::open(path).map_err(|error| format!("data: {error}"))?;
         let (journal, kept) = Journal::open(Encrypted::new(storage, keys)).map_err(|error| unfit(&error))?;
-        let mut entries = kept.entries.iter();
+        let mut entries = kept.entries.into_iter();
         let header = entries
             .next()
-            .map(|entry| serde_json::from_slice::<Header>(entry));
+            .map(|entry| serde_json::from_slice::<Header>(&entry));
         let header = header.transpose().map_err(|error| unfit(&error))?;
         if header.as_ref().is_some_and(|header| header.format != FORMAT) {
             return Err(unfit(&"a later release has written it"));
         }
-        let lines: Result<_, _> = entries.map(|entry| serde_json::from_slice(entry)).collect();
+        for entry in entries {
+            each(serde_json::from_slice(&entry).map_err(|error| unfit(&error))?)?;
+        }
         let origin = header.as_ref().filter(|_| !is_copy).map(|header| header.origin);
-        let file = File {
+        Ok(File {
             journal,
             path: path.to_owned(),
             origin: origin.unwrap_or_else(|| node::process() as Origin),
             restored: header.map(|header| header.restored).unwrap_or_default(),
             is_stale: true,
-        };
-        Ok((file, lines.map_err(|error| unfit(&error))?))
+        })
     }
 
     pub(super) const fn restored(&self) -> &Restored {
@@ -69,6 +76,11 @@ impl File {
     /// If this is news, the file is [due](Self::is_due).
     pub(super) fn note_restore(&mut self, restored: &Restored) {
         self.is_stale |= self.restored.join(restored);
+    }
+
+    /// The file has lines that the feed could not take, so it is [due](Self::is_due).
+    pub(super) const fn note_excess(&mut self) {
+        self.is_stale = true;
     }
 
     /// Whether the file must be written anew, or is much longer than the `bytes` of its entries that are left.
@@ -126,6 +138,7 @@ mod tests {
         for text in [
             r#"{"floor":[7,0]}"#,
             r#"{"entry":[7,9,{"id":"a1","what":"stop","at":1.5,"task":"t","robot":"r","stop":0,"x":1.0,"y":2.0}]}"#,
+            r#"{"entry":[7,9,{"id":"a1","what":"done","at":9.5,"task":"t","robot":"r","since":1.5}]}"#,
             r#"{"delivered":["b2","00000007-9.0000000a-0"]}"#,
         ] {
             assert_eq!(

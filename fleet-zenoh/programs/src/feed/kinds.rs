@@ -30,11 +30,7 @@ impl Kinds {
         !self.0.is_empty()
     }
 
-    pub(super) fn have(&self, event: &TaskEvent) -> bool {
-        !self.are_named()
-            || self
-                .0
-                .iter()
-                .any(|word| word == Kinds::ALL || *word == event.what)
+    pub(super) fn have(&self, what: &str) -> bool {
+        !self.are_named() || self.0.iter().any(|word| word == Kinds::ALL || word == what)
     }
 }

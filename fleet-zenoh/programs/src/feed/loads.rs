@@ -60,9 +60,14 @@ impl Carried {
         })
     }
 
-    pub(super) fn all(node: &Node) -> impl Iterator<Item = Self> {
-        let all = node.stored_commitments().map(|one| Carried::new(one, node));
-        all.filter(|one| one.task.is_some() || one.stops_done() == 1 || one.is_cleared())
+    /// `None` if the node no longer knows enough for an event.
+    pub(super) fn known(commitment: &Commitment, node: &Node) -> Option<Self> {
+        let one = Carried::new(commitment, node);
+        (one.task.is_some() || one.stops_done() == 1 || one.is_cleared()).then_some(one)
+    }
+
+    pub(super) fn since(&self) -> UtcTime {
+        self.commitment.began()
     }
 
     pub(super) const fn is_cleared(&self) -> bool {
@@ -85,7 +90,7 @@ impl Carried {
     /// The events of a cleared commitment. The first clearing in `log` holds: it says how many stops it covers.
     pub(super) fn events_after_clearing(&self, log: &Log, site: &Site, at: UtcTime) -> Vec<TaskEvent> {
         let own = self.clearing_event(site, at);
-        let first = log.latest(&own.id).map_or(own, |first| (**first).clone());
+        let first = log.latest(&own.id).map_or(own, |first| first.event.clone());
         let covered = first.stop.unwrap_or_default();
         let mut events = self.events(site, at);
         events.retain(|event| event.stop < Some(covered));
@@ -144,6 +149,10 @@ impl Carried {
         let mut event = TaskEvent::default();
         (event.id, event.what) = (self.id(reason, stop.unwrap_or_default()), "load".to_owned());
         (event.at, event.stop, event.load) = (at.as_secs_f64(), stop, change.amounts());
+        // Readers add this key up, so it is there also if nothing was taken off.
+        if event.load.is_empty() {
+            event.load.push(0.0);
+        }
         event.task = self
             .commitment
             .task()

@@ -8,26 +8,31 @@ mod archive;
 mod cursor;
 mod file;
 mod kinds;
+mod line;
 mod loads;
 mod log;
 mod progress;
+mod recent;
 mod restored;
 mod search;
 mod seen;
+mod segment;
 mod shared;
 mod steps;
+mod stored;
 mod webhook;
 mod writer;
 
-use std::path::PathBuf;
-use std::sync::Arc;
+use std::path::{Path, PathBuf};
 use std::sync::atomic::Ordering;
 use std::sync::mpsc::{Receiver, sync_channel};
+use std::sync::{Arc, Once};
 use std::thread::{self, JoinHandle};
 
 use fleet_core::health::{Level, Status};
 use fleet_core::{Event, NodeId, Turn};
 use fleet_site::protocol::to_json;
+use tracing::warn;
 
 use crate::node;
 use crate::page::{Responder, Views};
@@ -36,24 +41,31 @@ use archive::Archive;
 pub(crate) use cursor::Cursor;
 use file::File;
 pub(crate) use kinds::Kinds;
+use line::Line;
 pub(crate) use loads::Clearing;
+use log::Log;
 pub(crate) use log::Lost;
-use log::{Line, Log};
 pub(crate) use progress::event_id;
 use restored::Restored;
 pub(crate) use search::Search;
 use seen::{Scope, Seen};
 pub(crate) use shared::Feed;
+pub(crate) use stored::Stored;
 use webhook::Webhook;
 use writer::{PAGE, Writer, restore_topic, topic};
 
-/// A feed keeps this many bytes of entries. Its file can be twice as long, and a journal ends at 128 MiB.
-const KEEP: usize = 48 << 20;
+/// A feed has up to this many bytes of entries in memory. Its file can be twice as long.
+const RECENT: usize = 2 << 20;
 /// Changes of tasks that wait for the writer. If there are more, it lists all tasks.
 const ROOM: usize = 8_192;
 
 fn path(settings: &Settings, name: &str, scope: Scope) -> PathBuf {
     settings.data.join(format!("{name}.{}", scope.name()))
+}
+
+/// The folder with the older entries of both feeds.
+pub(crate) fn archive_folder(data: &Path, name: &str) -> PathBuf {
+    data.join(format!("{name}.archive"))
 }
 
 /// The feeds of the orchestrator `name` are copies. They must not give numbers again that readers have seen, and must
@@ -62,7 +74,12 @@ pub(crate) fn mark_as_restored(settings: &Settings, name: &str) -> Result<(), St
     for scope in [Scope::Stops, Scope::History] {
         let path = path(settings, name, scope);
         if path.exists() {
-            let (mut file, lines) = File::open(&path, settings.keys()?, true)?;
+            let mut lines = Vec::new();
+            let keep = |line| {
+                lines.push(line);
+                Ok(())
+            };
+            let mut file = File::open(&path, settings.keys()?, true, keep)?;
             let origins = lines.iter().filter_map(|line| match line {
                 Line::Trimmed(origin, _) | Line::Entry(origin, ..) => Some(*origin),
                 Line::Delivered(..) => None,
@@ -128,17 +145,13 @@ impl Opened {
         let mut unwritten = Vec::new();
         let mut open = |scope| {
             let keys = settings.keys()?;
-            let (file, lines) = File::open(&path(settings, name, scope), keys.clone(), is_copy)?;
-            let mut log = Log::new(KEEP, settings.config.remember);
-            log.restored.join(file.restored());
-            let archive = (scope == Scope::History).then(|| {
-                log.keep_dropped();
-                Archive::new(settings.data.join(format!("{name}.archive")), keys)
-            });
-            let lines = lines.into_iter().chain([Line::Trimmed(file.origin, 0)]);
-            lines.for_each(|line| log.take(line));
+            let archive = Archive::new(archive_folder(&settings.data, name), scope, keys.clone());
+            let log = Log::open(archive, RECENT, settings.config.remember)?;
+            let file = File::open(&path(settings, name, scope), keys, is_copy, |line| log.take(line))?;
+            log.note_restore(file.restored());
+            log.take(Line::Trimmed(file.origin, 0))?;
             let (to, seen) = sync_channel(ROOM);
-            let feed = Feed::new(scope, log, archive, to);
+            let feed = Feed::new(scope, log, to);
             unwritten.push((feed.clone(), file, seen));
             Ok::<_, String>(feed)
         };
@@ -169,12 +182,15 @@ impl Opened {
             let (asked, key) = (feed.clone(), restore_topic(feed.0.scope, views.id));
             let restores = views
                 .peers
-                .serve(&key, move |_| Some(to_json(&asked.log().restored)))?;
-            let asked = feed.clone();
+                .serve(&key, move |_| Some(to_json(&asked.log().restored())))?;
+            let (asked, warned) = (feed.clone(), Once::new());
             let answers = views.peers.serve(&topic(feed.0.scope, views.id), move |cursor| {
                 let cursor = serde_json::from_slice(cursor).ok()?;
                 let lines = asked.log().lines_after(&cursor, PAGE);
-                Some(to_json(&lines))
+                if let Err(Lost::Unreadable(why)) = &lines {
+                    warned.call_once(|| warn!("{why}. Another orchestrator waits for its events"));
+                }
+                Some(to_json(&lines.ok()?))
             })?;
             running.answers.extend([restores, answers]);
             let name = feed.0.scope.name();

@@ -2,7 +2,8 @@
 
 use std::sync::Arc;
 
-use fleet_core::{Event, Node, Phase, RobotId, Task, TaskId, Turn, UtcTime};
+use fleet_core::ledger::TaskRecord;
+use fleet_core::{Event, Node, Phase, RobotId, Task, TaskId, UtcTime};
 use fleet_site::protocol::{self, StopResult, StrandedLoad, TaskEvent};
 use ring::digest::{SHA256, digest};
 
@@ -16,8 +17,8 @@ const ID: usize = 16;
 pub(super) enum TaskUpdate {
     Task {
         id: TaskId,
-        /// `None` if the node has only the end of the task.
-        task: Option<Arc<Task>>,
+        /// With the time of its submission. `None` if the node has only the end of the task.
+        task: Option<(Arc<Task>, UtcTime)>,
         phase: Phase,
         robot: Option<RobotId>,
         results: Vec<StopResult>,
@@ -36,30 +37,26 @@ impl TaskUpdate {
         }
     }
 
-    /// All that the node knows, for a feed that may have missed some of its events.
-    pub(super) fn all(turn: &Turn<'_>) -> Vec<Self> {
-        let node = &*turn.node;
+    pub(super) fn of_record(node: &Node, record: &TaskRecord) -> Option<Self> {
+        let state = &record.state;
         // An end can still change until it is settled.
-        let sure = node
-            .records()
-            .filter(|record| record.state.settled || !record.state.phase.is_terminal());
-        let tasks = sure.filter_map(|record| {
-            TaskUpdate::of_task(node, record.task.id(), &record.state.phase, record.state.robot)
-        });
-        // To a node that has just started, all robots seem lost. A leader tells of each stranded load when it takes over.
-        let loads = node
-            .stranded_loads()
-            .into_iter()
-            .filter(|_| turn.leads() && node.is_ready())
-            .map(Box::new)
-            .map(TaskUpdate::Stranded);
-        tasks.chain(loads).collect()
+        let is_sure = state.settled || !state.phase.is_terminal();
+        TaskUpdate::of_task(node, record.task.id(), &state.phase, state.robot).filter(|_| is_sure)
+    }
+
+    pub(super) fn since(&self) -> Option<UtcTime> {
+        match self {
+            TaskUpdate::Task { task, .. } => task.as_ref().map(|(_, submitted)| *submitted),
+            TaskUpdate::Stranded(load) => Some(load.began()),
+        }
     }
 
     fn of_task(node: &Node, id: TaskId, phase: &Phase, robot: Option<RobotId>) -> Option<Self> {
         (phase.is_terminal() || matches!(phase, Phase::Running(1..))).then(|| TaskUpdate::Task {
             id,
-            task: node.record(id).map(|record| record.task.clone()),
+            task: node
+                .record(id)
+                .map(|record| (record.task.clone(), record.submitted)),
             phase: phase.clone(),
             robot,
             results: StopResult::all(node, id),
@@ -92,7 +89,7 @@ impl TaskUpdate {
             Phase::Done => usize::MAX,
             _ => 0,
         };
-        let stops = task.map(|task| named_stops(&task, site)).unwrap_or_default();
+        let stops = task.map(|(task, _)| named_stops(&task, site)).unwrap_or_default();
         let stop = |(k, stop): (usize, protocol::Stop)| {
             let mut event = new_event("stop", id, robot, Some(k), at);
             (event.location, event.action, event.load) = (stop.location, stop.action, stop.load);

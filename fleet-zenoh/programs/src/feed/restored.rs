@@ -41,7 +41,7 @@ impl Restored {
             .filter(|origin| cursor.of(*origin) > end.of(*origin));
         ahead.any(|origin| {
             // An origin that began after the backup is known only by the time of its entries.
-            let is_unknown = end.origins().all(|known| known != origin);
+            let is_unknown = !end.names(origin);
             self.ended.contains(&origin) || (is_unknown && cursor.of(origin) < self.at)
         })
     }

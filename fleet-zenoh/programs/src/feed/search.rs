@@ -7,7 +7,7 @@ use std::time::Duration;
 use fleet_site::protocol::{TaskEvent, to_json};
 
 use super::archive::Archive;
-use super::log::is_same;
+use super::stored::Stored;
 
 /// Which events are wanted. Times are seconds since 1970; `until` is not included.
 pub(crate) struct Search {
@@ -32,10 +32,10 @@ impl Search {
     /// The oldest events that are wanted, of those in `archive` and the `recent` ones.
     pub(super) fn run(
         &self,
-        archive: Option<&Archive>,
-        recent: Vec<Arc<TaskEvent>>,
+        archive: &Archive,
+        recent: Vec<Arc<Stored>>,
         remember: Duration,
-    ) -> Result<Vec<Arc<TaskEvent>>, String> {
+    ) -> Result<Vec<Arc<Stored>>, String> {
         let names = if self.task.is_empty() {
             &self.robot
         } else {
@@ -43,14 +43,11 @@ impl Search {
         };
         let names = Vec::from_iter(names.iter().map(|name| to_json(name).to_string()));
         let may_match = |line: &str| names.is_empty() || names.iter().any(|name| line.contains(name));
-        let mut found: Vec<Arc<TaskEvent>> = Vec::new();
-        let parts = archive
-            .into_iter()
-            .flat_map(|archive| archive.parts().into_iter().map(move |part| (archive, part)));
-        for (archive, part) in parts {
+        let mut found: Vec<Arc<Stored>> = Vec::new();
+        for part in archive.parts() {
             let last = found.last().filter(|_| found.len() >= self.limit);
             if part.until >= self.since && part.since <= last.map_or(self.until, |last| last.at) {
-                archive.read(&part, may_match, |event| {
+                archive.events(&part, may_match, |event| {
                     found.extend(self.wants(&event).then(|| Arc::new(event)));
                 })?;
                 self.keep_oldest(&mut found, remember);
@@ -61,13 +58,13 @@ impl Search {
         Ok(found)
     }
 
-    /// An event is archived twice if the orchestrator dies before it has shortened its feed.
-    fn keep_oldest(&self, events: &mut Vec<Arc<TaskEvent>>, remember: Duration) {
+    /// An event is found twice if it was archived during the search, or by an earlier build too.
+    fn keep_oldest(&self, events: &mut Vec<Arc<Stored>>, remember: Duration) {
         events.sort_by(|a, b| a.at.total_cmp(&b.at));
         let mut latest = HashMap::new();
         events.retain(|event| {
-            let before = latest.insert(event.id.clone(), event.at);
-            before.is_none_or(|before| !is_same(event, before, remember))
+            let before = latest.insert(event.id.clone(), event.span(remember));
+            before.is_none_or(|before| !before.meets(event.span(remember)))
         });
         events.truncate(self.limit);
     }
@@ -75,21 +72,20 @@ impl Search {
 
 #[cfg(test)]
 mod tests {
-    use super::super::archive::tests::{archive, event, remove};
+    use super::super::archive::tests::Trial;
+    use super::super::stored::tests::event;
     use super::*;
 
     #[test]
     fn a_story_is_whole_and_in_order_across_files_and_has_no_event_twice() {
-        let archive = archive("search");
+        let trial = Trial::new("search", u64::MAX);
         let old = [
             event("a", "submitted", 1.0),
             event("ab", "submitted", 2.0),
             event("a", "started", 4.0),
         ];
-        archive.add(&old, 0.0).unwrap();
-        archive
-            .add(&[event("a", "started", 4.0), event("a", "awarded", 3.0)], 0.0)
-            .unwrap();
+        trial.add(&old);
+        trial.add(&[event("a", "started", 4.0), event("a", "awarded", 3.0)]);
         let find = |since, limit| {
             let search = Search {
                 task: vec!["a".to_owned()],
@@ -99,8 +95,8 @@ mod tests {
                 limit,
             };
             let found = search.run(
-                Some(&archive),
-                vec![event("a", "done", 5.0)],
+                &trial.0,
+                vec![Arc::new(event("a", "done", 5.0))],
                 Duration::from_secs(100),
             );
             Vec::from_iter(found.unwrap().iter().map(|event| event.what.clone()))
@@ -108,6 +104,5 @@ mod tests {
         assert_eq!(find(0.0, 10), ["submitted", "awarded", "started", "done"]);
         assert_eq!(find(0.0, 2), ["submitted", "awarded"]);
         assert_eq!(find(3.5, 10), ["started", "done"]);
-        remove(&archive);
     }
 }

@@ -1,11 +1,12 @@
 //! What the node and the request server tell the writer of a feed.
 
-use fleet_core::{Event, Turn, UtcTime};
+use fleet_core::{Event, TaskId, Turn, UtcTime};
 use fleet_site::protocol::TaskEvent;
 
 use super::loads::Carried;
 use super::progress::TaskUpdate;
 use super::steps::Step;
+use super::stored::Stored;
 use crate::site::Site;
 
 /// Which events a feed has.
@@ -48,23 +49,53 @@ impl Seen {
         seen
     }
 
-    /// All that the node knows, for a feed that may have missed some of its events.
-    pub(super) fn all(turn: &Turn<'_>, scope: Scope) -> Vec<Self> {
-        let mut seen = Vec::new();
+    /// All that the node knows of the tasks that are `wanted`, for a feed that may have missed some of its events.
+    pub(super) fn all(turn: &Turn<'_>, scope: Scope, wanted: impl Fn(Option<TaskId>) -> bool) -> Vec<Self> {
+        let (node, mut seen) = (&*turn.node, Vec::new());
+        let records = || node.records().filter(|record| wanted(Some(record.task.id())));
         if scope == Scope::History {
-            seen.extend(Step::all(turn.node).map(Seen::Step));
-            seen.extend(Carried::all(turn.node).map(Box::new).map(Seen::Carried));
+            seen.extend(
+                records()
+                    .flat_map(|record| Step::all(node, record))
+                    .map(Seen::Step),
+            );
+            let commitments = node.stored_commitments().filter(|one| wanted(one.task()));
+            let carried = commitments.filter_map(|one| Carried::known(one, node));
+            seen.extend(carried.map(Box::new).map(Seen::Carried));
         }
-        seen.extend(TaskUpdate::all(turn).into_iter().map(Seen::TaskUpdate));
+        let tasks = records().filter_map(|record| TaskUpdate::of_record(node, record));
+        // To a node that has just started, all robots seem lost. A leader tells of each stranded load when it takes over.
+        let loads = (turn.leads() && node.is_ready()).then(|| node.stranded_loads());
+        let loads = loads.into_iter().flatten().filter(|load| wanted(load.task()));
+        seen.extend(
+            tasks
+                .chain(loads.map(Box::new).map(TaskUpdate::Stranded))
+                .map(Seen::TaskUpdate),
+        );
         seen
     }
 
-    pub(super) fn events(self, site: &Site, at: UtcTime) -> Vec<TaskEvent> {
+    /// When the task was submitted, or the commitment began.
+    pub(super) fn since(&self) -> Option<UtcTime> {
         match self {
+            Seen::TaskUpdate(update) => update.since(),
+            Seen::Step(step) => step.since,
+            Seen::Carried(carried) => Some(carried.since()),
+            Seen::Order(_) => None,
+        }
+    }
+
+    pub(super) fn events(self, site: &Site, at: UtcTime) -> Vec<Stored> {
+        let since = self.since();
+        let events = match self {
             Seen::TaskUpdate(update) => update.events(site, at),
             Seen::Step(step) => vec![step.event(at)],
             Seen::Carried(carried) => carried.events(site, at),
             Seen::Order(event) => vec![*event],
-        }
+        };
+        events
+            .into_iter()
+            .map(|event| Stored::new(event, since))
+            .collect()
     }
 }

@@ -1,21 +1,21 @@
 //! What the node, the writer and the readers of a feed share.
 
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::SyncSender;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use fleet_core::ledger::Commitment;
 use fleet_core::{Event, Node, Turn};
 use fleet_site::protocol::TaskEvent;
 use tokio::sync::{OwnedMutexGuard, watch};
 
-use super::archive::Archive;
 use super::cursor::Cursor;
 use super::kinds::Kinds;
 use super::loads::{Carried, Clearing};
 use super::log::{Log, Lost};
 use super::search::Search;
 use super::seen::{Scope, Seen};
+use super::stored::Stored;
 
 /// The feed of an orchestrator, for its readers and its node.
 #[derive(Clone)]
@@ -23,8 +23,7 @@ pub(crate) struct Feed(pub(super) Arc<Shared>);
 
 pub(super) struct Shared {
     pub(super) scope: Scope,
-    pub(super) log: Mutex<Log>,
-    pub(super) archive: Option<Archive>,
+    log: Log,
     searching: Arc<tokio::sync::Mutex<()>>,
     pub(super) grown: watch::Sender<()>,
     pub(super) seen: SyncSender<Seen>,
@@ -40,15 +39,14 @@ pub(super) struct Shared {
 }
 
 impl Feed {
-    pub(super) fn new(scope: Scope, log: Log, archive: Option<Archive>, seen: SyncSender<Seen>) -> Self {
+    pub(super) fn new(scope: Scope, log: Log, seen: SyncSender<Seen>) -> Self {
         Feed(Arc::new(Shared {
             scope,
-            log: Mutex::new(log),
-            archive,
+            log,
             searching: Arc::default(),
             grown: watch::Sender::new(()),
             seen,
-            has_missed: AtomicBool::new(true),
+            has_missed: AtomicBool::default(),
             has_joined: AtomicBool::default(),
             has_delivered: AtomicBool::default(),
             is_open: AtomicBool::default(),
@@ -101,17 +99,24 @@ impl Feed {
     }
 
     /// Returns up to `limit` events of these `kinds` after `cursor`, and moves it past them.
-    pub(crate) fn read(
+    pub(crate) async fn read(
         &self,
         cursor: &mut Cursor,
         kinds: &Kinds,
         limit: usize,
-    ) -> Result<Vec<Arc<TaskEvent>>, Lost> {
+    ) -> Result<Vec<Arc<Stored>>, Lost> {
         let knows_others = self.0.knows_others.load(Ordering::Relaxed);
-        let log = self.log();
-        let read = match log.is_after_backup(cursor) {
-            true => Err(Lost::AfterBackup),
-            false => log.read(cursor, kinds, limit),
+        let read = if self.log().is_after_backup(cursor) {
+            Err(Lost::AfterBackup)
+        } else if self.log().is_recent(cursor) {
+            self.log().read(cursor, kinds, limit)
+        } else {
+            let (feed, mut moved, kinds) = (self.clone(), cursor.clone(), kinds.clone());
+            let read =
+                tokio::task::spawn_blocking(move || (feed.log().read(&mut moved, &kinds, limit), moved));
+            let (read, moved) = read.await.map_err(|error| Lost::Unreadable(error.to_string()))?;
+            *cursor = moved;
+            read
         };
         match read {
             Err(Lost::Foreign | Lost::AfterBackup) if !knows_others => Err(Lost::NotYet),
@@ -125,12 +130,10 @@ impl Feed {
     }
 
     /// Returns the oldest events that are wanted, also from the archive.
-    pub(crate) fn search(&self, search: &Search) -> Result<Vec<Arc<TaskEvent>>, String> {
-        // The log comes first, since events only move from there to the archive.
-        let log = self.log();
-        let (recent, remember) = (log.find(|event| search.wants(event)), log.remember);
-        drop(log);
-        search.run(self.0.archive.as_ref(), recent, remember)
+    pub(crate) fn search(&self, search: &Search) -> Result<Vec<Arc<Stored>>, String> {
+        // The recent ones come first, since events only move from there to the archive.
+        let recent = self.log().find_recent(|event| search.wants(event));
+        search.run(&self.log().archive, recent, self.log().remember)
     }
 
     /// Tells when there may be new events.
@@ -138,7 +141,7 @@ impl Feed {
         self.0.grown.subscribe()
     }
 
-    pub(super) fn log(&self) -> MutexGuard<'_, Log> {
-        self.0.log.lock().unwrap_or_else(PoisonError::into_inner)
+    pub(super) fn log(&self) -> &Log {
+        &self.0.log
     }
 }

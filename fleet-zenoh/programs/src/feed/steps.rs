@@ -1,5 +1,6 @@
 //! The steps of a task besides its stops and its end: submitted, awarded, started, reopened, and impossible.
 
+use fleet_core::ledger::TaskRecord;
 use fleet_core::membership::Member;
 use fleet_core::{Decline, Epoch, Event, Node, Phase, RobotId, TaskId, Turn, UtcTime};
 use fleet_site::protocol::{TaskEvent, reopening, to_json};
@@ -16,6 +17,8 @@ pub(super) struct Step {
     /// When it happened, if the ledger knows that.
     at: Option<UtcTime>,
     reason: Option<String>,
+    /// When the task was submitted.
+    pub(super) since: Option<UtcTime>,
 }
 
 impl Step {
@@ -27,6 +30,7 @@ impl Step {
             epoch: None,
             at: None,
             reason: None,
+            since: None,
         }
     }
 
@@ -59,19 +63,23 @@ impl Step {
             } => of_owner(*task, *epoch, phase, *robot),
             _ => [None, None],
         };
-        steps.into_iter().flatten().collect()
+        steps.into_iter().flatten().map(|step| step.dated(node)).collect()
     }
 
-    /// The steps that the records of `node` still show.
-    pub(super) fn all(node: &Node) -> impl Iterator<Item = Self> {
-        let accepted = node.records().filter(|record| record.state.is_accepted());
-        accepted.flat_map(|record| {
-            let (task, state) = (record.task.id(), &record.state);
-            let owner = of_owner(task, state.epoch, &state.phase, state.robot);
-            submitted(node, task)
-                .into_iter()
-                .chain(owner.into_iter().flatten())
-        })
+    /// The steps that a `record` of `node` still shows.
+    pub(super) fn all(node: &Node, record: &TaskRecord) -> Vec<Self> {
+        let (task, state) = (record.task.id(), &record.state);
+        let owner = of_owner(task, state.epoch, &state.phase, state.robot);
+        let steps = [submitted(node, task)].into_iter().chain(owner).flatten();
+        steps
+            .filter(|_| state.is_accepted())
+            .map(|step| step.dated(node))
+            .collect()
+    }
+
+    fn dated(self, node: &Node) -> Self {
+        let since = node.record(self.task).map(|record| record.submitted);
+        Step { since, ..self }
     }
 
     pub(super) fn event(self, at: UtcTime) -> TaskEvent {

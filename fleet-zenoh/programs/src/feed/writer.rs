@@ -1,6 +1,7 @@
 //! The thread that adds to the feed: what the other orchestrators have, and what this one's node has seen.
 
 use std::collections::{HashSet, VecDeque};
+use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::sync::mpsc::Receiver;
@@ -8,16 +9,15 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use fleet_core::ledger::Order;
-use fleet_core::{NodeId, UtcTime};
-use fleet_site::protocol::TaskEvent;
+use fleet_core::{NodeId, TaskId, UtcTime};
 use tracing::{error, info};
 
-use super::cursor::Cursor;
 use super::file::File;
+use super::line::Line;
 use super::loads::Carried;
-use super::log::Line;
 use super::seen::{Scope, Seen};
 use super::shared::Feed;
+use super::stored::Stored;
 use crate::node;
 use crate::page::Views;
 
@@ -33,6 +33,19 @@ const NODE: Duration = Duration::from_secs(2);
 const OTHERS: Duration = Duration::from_secs(60);
 /// How long a cleared load waits for the event of the leader, which says who has cleared it.
 const AUTHOR: Duration = Duration::from_secs(3);
+/// How long events wait for an orchestrator that has more entries, and has stopped answering.
+const CATCH_UP: Duration = Duration::from_secs(10);
+/// The node lists about this many tasks at a time.
+const LISTED: usize = 2_000;
+
+/// A pass over all tasks of the node, which finds the events that the feed has missed.
+#[derive(Clone, Copy, Default)]
+struct Listing {
+    /// The share of the tasks that comes next, and the number of shares. That is 0 until the node has told it.
+    share: (u64, u64),
+    /// At the start: the time of the feed's newest event. What the feed lacks happened about then, and not now.
+    ended: Option<UtcTime>,
+}
 
 pub(super) struct Writer {
     feed: Feed,
@@ -45,7 +58,10 @@ pub(super) struct Writer {
     /// The others that have yet to say what they know of restores. An earlier build never does.
     unasked: HashSet<NodeId>,
     /// Events that the node has seen, until they are written.
-    waiting: VecDeque<TaskEvent>,
+    waiting: VecDeque<Stored>,
+    listing: Option<Listing>,
+    /// When another orchestrator last had more entries than one answer takes.
+    behind: Option<Instant>,
     /// Cleared loads, each with when it was seen. Their events depend on those of the others.
     cleared: VecDeque<(Instant, UtcTime, Box<Carried>)>,
 }
@@ -59,7 +75,13 @@ impl Writer {
         witnesses: &[NodeId],
     ) -> Self {
         let others = Vec::from_iter(witnesses.iter().copied().filter(|node| *node != views.id));
+        let ended = feed.log().newest().and_then(UtcTime::from_secs_f64);
         Writer {
+            listing: Some(Listing {
+                ended: Some(ended.unwrap_or_default()),
+                ..Listing::default()
+            }),
+            behind: None,
             feed,
             file,
             seen,
@@ -77,11 +99,16 @@ impl Writer {
         let (mut asked, mut fails) = (begun, false);
         loop {
             let is_last = shared.stops.load(Ordering::Relaxed);
-            // While the disk fails, the bounded queue keeps what the node sees.
-            if !fails {
+            // While nothing is written, the bounded queue keeps what the node sees.
+            if !fails && (is_last || self.behind.is_none()) {
                 self.look();
             }
-            if is_last || !self.waiting.is_empty() || !self.feed.is_open() || asked.elapsed() >= IDLE {
+            if is_last
+                || !self.waiting.is_empty()
+                || !self.feed.is_open()
+                || self.behind.is_some()
+                || asked.elapsed() >= IDLE
+            {
                 asked = Instant::now();
                 let joined = shared.has_joined.load(Ordering::Relaxed);
                 let written = self.write(is_last);
@@ -100,48 +127,108 @@ impl Writer {
             if is_last {
                 return;
             }
-            thread::sleep(if fails { IDLE } else { LOOK });
+            if fails || self.behind.is_some() || self.listing.is_none_or(|listing| listing.share.0 == 0) {
+                thread::sleep(if fails { IDLE } else { LOOK });
+            }
         }
     }
 
     /// Takes what the node has seen.
     fn look(&mut self) {
-        let mut seen = Vec::from_iter(self.seen.try_iter());
-        if self.feed.0.has_missed.swap(false, Ordering::Relaxed) {
-            let scope = self.feed.0.scope;
-            match self.views.node.ask(move |turn| Seen::all(turn, scope)).wait(NODE) {
-                Ok(all) => seen.extend(all),
-                Err(_) => self.feed.0.has_missed.store(true, Ordering::Relaxed),
+        // What has happened since the start is in the queue before the list can show it, and so gets its own time.
+        let (listed, now) = (self.list(), node::utc());
+        for seen in Vec::from_iter(self.seen.try_iter()) {
+            self.take(seen, now);
+        }
+        for (seen, at) in listed {
+            self.take(seen, at.min(now));
+        }
+    }
+
+    /// The next share of the node's tasks while a listing runs, each with the time of its events.
+    fn list(&mut self) -> Vec<(Seen, UtcTime)> {
+        if self.listing.is_none() && self.feed.0.has_missed.swap(false, Ordering::Relaxed) {
+            self.listing = Some(Listing::default());
+        }
+        let (Some(Listing { share, ended }), scope) = (self.listing, self.feed.0.scope) else {
+            return Vec::new();
+        };
+        let listed = self.views.node.ask(move |turn| {
+            let count = || {
+                turn.node
+                    .records()
+                    .count()
+                    .max(turn.node.stored_commitments().count())
+            };
+            let shares = if share.1 == 0 {
+                (count() / LISTED) as u64 + 1
+            } else {
+                share.1
+            };
+            (
+                shares,
+                Seen::all(turn, scope, |task| share_of(task, shares) == share.0),
+            )
+        });
+        let Ok((shares, mut listed)) = listed.wait(NODE) else {
+            return Vec::new();
+        };
+        let share = (share.0 + 1, shares);
+        self.listing = (share.0 < shares).then_some(Listing { share, ended });
+        // The feed cannot tell whether it once had the events of older tasks.
+        if let Some(horizon) = self.feed.log().horizon().filter(|_| ended.is_some()) {
+            listed.retain(|seen| seen.since().is_none_or(|since| since.as_secs_f64() >= horizon));
+        }
+        let now = node::utc();
+        let dated = |seen: Seen| {
+            let at = ended.max(seen.since()).filter(|_| ended.is_some());
+            (seen, at.unwrap_or(now))
+        };
+        listed.into_iter().map(dated).collect()
+    }
+
+    fn take(&mut self, seen: Seen, at: UtcTime) {
+        match seen {
+            Seen::Carried(load) if load.clearing.is_some() => self.take_clearing(&load, at),
+            Seen::Carried(load) if load.is_cleared() => self.cleared.push_back((Instant::now(), at, load)),
+            seen => {
+                let events = seen.events(&self.views.site, at).into_iter();
+                self.waiting
+                    .extend(events.filter(|event| !self.feed.log().has(event)));
             }
         }
-        let (site, at) = (&self.views.site, node::utc());
-        for seen in seen {
-            match seen {
-                Seen::Carried(load) if load.clearing.is_some() => {
-                    let events = load.events_after_clearing(&self.feed.log(), site, at);
-                    self.waiting.extend(events);
-                }
-                Seen::Carried(load) if load.is_cleared() => {
-                    self.cleared.push_back((Instant::now(), at, load))
-                }
-                seen => self.waiting.extend(seen.events(site, at)),
-            }
-        }
+    }
+
+    fn take_clearing(&mut self, load: &Carried, at: UtcTime) {
+        let events = load.events_after_clearing(self.feed.log(), &self.views.site, at);
+        self.waiting.extend(events.into_iter().map(Stored::from));
     }
 
     fn write(&mut self, is_last: bool) -> Result<(), String> {
         self.compact_if_due()?;
         // The others go first: one of them may have seen a stop before the end that this node has seen.
+        // No gap can be filled later. So one is taken only after all that the others give without it, and the smallest first.
+        let mut gaps = Vec::new();
         for other in self.others.clone() {
-            while self.pull(other)? {}
+            gaps.extend(self.pull_all(other, 0)?.map(|gap| (gap, other)));
+        }
+        if let Some((gap, other)) = gaps.into_iter().min() {
+            self.pull_all(other, gap)?;
+        }
+        // The rest may have the same events, with their own times.
+        self.behind
+            .take_if(|since| is_last || since.elapsed() >= CATCH_UP);
+        if self.behind.is_some() {
+            return Ok(());
         }
         self.add_waiting()?;
-        while let Some((seen, at, load)) = self.cleared.front()
-            && (is_last || seen.elapsed() >= AUTHOR)
+        while self
+            .cleared
+            .front()
+            .is_some_and(|(seen, ..)| is_last || seen.elapsed() >= AUTHOR)
+            && let Some((_, at, load)) = self.cleared.pop_front()
         {
-            let events = load.events_after_clearing(&self.feed.log(), &self.views.site, *at);
-            self.waiting.extend(events);
-            self.cleared.pop_front();
+            self.take_clearing(&load, at);
             self.add_waiting()?;
         }
         self.store_deliveries()
@@ -165,33 +252,36 @@ impl Writer {
             .waiting
             .range(..count)
             .filter(|event| !log.has(event) && ids.insert(&event.id));
-        let entry = |event: &TaskEvent| {
+        let entry = |event: &Stored| {
             // The time, so that a machine that is set back to a snapshot gives no number twice.
             number = Order::number_after(number, now);
-            Line::Entry(origin, number, Arc::new(event.clone()))
+            Line::Entry(origin, number, Arc::new(event.clone().shortened(log.remember)))
         };
         new.map(entry).collect()
     }
 
-    /// Takes a page of what `other` has. Returns whether there may be more.
-    fn pull(&mut self, other: NodeId) -> Result<bool, String> {
-        let end = self.feed.log().end();
-        let Some(mut lines) = self
-            .views
-            .peers
-            .ask::<Vec<Line>>(&topic(self.feed.0.scope, other), &end)
-        else {
-            return Ok(false);
-        };
-        {
-            let log = self.feed.log();
-            lines.retain(|line| log.lacks(line));
+    /// Takes what `other` has. Stops before a gap that is larger than `gap`, and returns its size.
+    fn pull_all(&mut self, other: NodeId, gap: u128) -> Result<Option<u128>, String> {
+        let topic = topic(self.feed.0.scope, other);
+        loop {
+            let end = self.feed.log().end();
+            let Some(mut lines) = self.views.peers.ask::<Vec<Line>>(&topic, &end) else {
+                return Ok(None);
+            };
+            lines.retain(|line| self.feed.log().lacks(line));
+            let skipped = lines.iter().map(|line| u128::from(line.skips(&end))).sum();
+            if skipped > gap {
+                return Ok(Some(skipped));
+            }
+            self.pull_restores(other, &lines);
+            let is_full = lines.len() >= PAGE;
+            self.add(lines)?;
+            self.behind = is_full.then(Instant::now);
+            self.unheard.retain(|node| is_full || *node != other);
+            if !is_full || self.feed.0.stops.load(Ordering::Relaxed) {
+                return Ok(None);
+            }
         }
-        self.pull_restores(other, &lines);
-        let is_full = lines.len() >= PAGE;
-        self.add(lines)?;
-        self.unheard.retain(|node| is_full || *node != other);
-        Ok(is_full && !self.feed.0.stops.load(Ordering::Relaxed))
     }
 
     /// Asks `other` about restores before its `lines` are taken. Each restore comes with a new origin.
@@ -207,7 +297,7 @@ impl Writer {
         {
             self.unasked.remove(&other);
             self.file.note_restore(&restored);
-            self.feed.log().restored.join(&restored);
+            self.feed.log().note_restore(&restored);
         }
     }
 
@@ -216,9 +306,10 @@ impl Writer {
         if !lines.is_empty() {
             self.compact_if_due()?;
             self.file.append(&lines)?;
-            let mut log = self.feed.log();
-            lines.into_iter().for_each(|line| log.take(line));
+            let taken = lines.into_iter().try_for_each(|line| self.feed.log().take(line));
             self.feed.0.grown.send_replace(());
+            // The next entries would get the numbers of those that only the file has.
+            taken.inspect_err(|_| self.file.note_excess())?;
         }
         Ok(())
     }
@@ -227,23 +318,23 @@ impl Writer {
         if !self.file.is_due(self.feed.log().bytes()) {
             return Ok(());
         }
-        // Until it is written anew, the file has the events that the log has dropped.
-        if let Some(archive) = &self.feed.0.archive {
-            let dropped = self.feed.log().dropped().to_vec();
-            archive.add(&dropped, node::utc().as_secs_f64())?;
-            self.feed.log().forget_dropped();
-        }
-        let lines = self.feed.log().lines_after(&Cursor::default(), usize::MAX);
-        self.file.replace(&lines)
+        self.feed.log().prune(node::utc().as_secs_f64())?;
+        self.file.replace(&self.feed.log().unarchived(true))
     }
 
     fn store_deliveries(&mut self) -> Result<(), String> {
         if !self.feed.0.has_delivered.swap(false, Ordering::Relaxed) {
             return Ok(());
         }
-        let lines = self.feed.log().lines_after(&Cursor::default(), 0);
-        self.file.append(&lines)
+        self.file.append(&self.feed.log().unarchived(false))
     }
+}
+
+/// Which of this many `shares` has a task. Names differ in few bytes, so all bytes count.
+fn share_of(task: Option<TaskId>, shares: u64) -> u64 {
+    let mut hasher = DefaultHasher::new();
+    task.hash(&mut hasher);
+    hasher.finish() % shares
 }
 
 /// Where an orchestrator says what restores have cut off. Earlier builds could not read that among the entries.

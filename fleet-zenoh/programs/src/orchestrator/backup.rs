@@ -1,10 +1,11 @@
-//! A backup of an orchestrator's data, and the way back from copies.
+//! A backup of an orchestrator's data, and the ways back: from copies, and to earlier builds.
 
 use std::fs::{self, File};
 use std::io;
 use std::path::Path;
 
 use fleet_core::journal::{Journal, Recovered};
+use fleet_core::ledger::Entry;
 use fleet_core::{Node, NodeId, Time};
 
 use super::reading::Reading;
@@ -14,7 +15,7 @@ use crate::out::outln;
 use crate::setup::Settings;
 use crate::{feed, names, node, restore};
 
-/// The ends of the files that an orchestrator goes on from, beside its journal. The event log and the audit are history.
+/// The ends of the files that an orchestrator goes on from, beside its journal. Its archive is copied too.
 const FILES: [&str; 5] = ["reading", "lease", "names", "feed", "history"];
 /// The end of the file with the published access list. It is named after the certificate.
 const ACCESS: &str = ".access.json";
@@ -41,7 +42,10 @@ pub fn back_up(settings: &Settings, to: &Path) -> Result<(), String> {
     // Half a backup must not pass for a whole one.
     let tasks = copied
         .and_then(|()| open_tasks(settings, id, to))
-        .inspect_err(|_| files().for_each(|file| drop(fs::remove_file(file.path()))))?;
+        .inspect_err(|_| {
+            let _ = fs::remove_dir_all(feed::archive_folder(to, &name));
+            files().for_each(|file| drop(fs::remove_file(file.path())));
+        })?;
     outln!("{name}: the backup in {} has {tasks} open tasks", to.display());
     Ok(())
 }
@@ -66,6 +70,30 @@ pub fn trust_copy(settings: &Settings) -> Result<(), String> {
          data folders. `fleetctl status` then keeps this list up to date"
     );
     print_checks(settings, id, kept)
+}
+
+/// Takes the ages of ended tasks out of the orchestrator's journal, since earlier builds cannot read them.
+///
+/// # Errors
+/// If the orchestrator runs, has no journal, or has left another one behind.
+pub fn prepare_for_earlier_build(settings: &Settings) -> Result<(), String> {
+    let (id, name) = orchestrator(settings)?;
+    let (mut journal, kept) = node::journal_with_keys(&settings.data, &name, settings.keys()?)?;
+    let node = Node::coordinator(settings.config.clone(), id, kept.boot);
+    let node = node::restored(node, kept.entries.clone(), Time::ZERO)?;
+    if let Some(absent) = node.left_behind().next().map(names::node) {
+        return Err(format!(
+            "{absent} was left behind, and an earlier build would take old tasks over from it. First run all orchestrators with this \
+             build, until `fleetctl status` no longer says so"
+        ));
+    }
+    let entries = kept.entries.iter().map(|entry| Entry::decode(entry));
+    let mut entries = Result::<Vec<_>, _>::from_iter(entries).map_err(|error| format!("data: {error}"))?;
+    Entry::for_earlier_build(&mut entries, id);
+    let compacted = journal.compact(entries.iter().map(Entry::encode));
+    compacted.map_err(|error| format!("data: {error}"))?;
+    outln!("{name}: start it with the earlier build now");
+    Ok(())
 }
 
 /// Stores the halt of a restore in the `journal` that has `kept` these entries, and notes in the feeds where they end.
@@ -149,7 +177,29 @@ fn copy_files(settings: &Settings, id: NodeId, to: &Path) -> io::Result<()> {
             copy(&file)?;
         }
     }
-    copy(&format!("{name}.journal"))
+    // After the feeds, so that it has all that has left them.
+    copy_archive(
+        &feed::archive_folder(&settings.data, &name),
+        &feed::archive_folder(to, &name),
+    )?;
+    copy(&format!("{name}.journal"))?;
+    File::open(to)?.sync_all()
+}
+
+fn copy_archive(from: &Path, to: &Path) -> io::Result<()> {
+    if !from.is_dir() {
+        return Ok(());
+    }
+    fs::create_dir(to)?;
+    for entry in fs::read_dir(from)? {
+        let file = entry?.file_name();
+        match fs::copy(from.join(&file), to.join(&file)) {
+            // The orchestrator has deleted or renamed it meanwhile.
+            Err(error) if error.kind() == io::ErrorKind::NotFound => {}
+            copied => copied.and_then(|_| File::open(to.join(&file))?.sync_all())?,
+        }
+    }
+    File::open(to)?.sync_all()
 }
 
 /// Reads the journal in `folder` as the orchestrator would, and counts the tasks that have not ended.

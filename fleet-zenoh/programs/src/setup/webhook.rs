@@ -11,6 +11,8 @@ pub(crate) struct WebhookTable {
     pub(crate) url: String,
     /// The file with the secret that signs the events.
     pub(crate) secret_file: PathBuf,
+    /// A second secret that signs them, while receivers change over to the first.
+    pub(crate) old_secret_file: Option<PathBuf>,
     /// The certificates to trust for HTTPS, in place of the public authorities.
     pub(crate) authority: Option<PathBuf>,
     /// The kinds of event to send. Without any: stops, ends and stranded loads.

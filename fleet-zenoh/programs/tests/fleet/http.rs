@@ -1,8 +1,10 @@
 //! `/v1`, as a warehouse system uses it. `tests/http` has the long run with a generated client, and the fuzzing.
 
 mod connections;
+mod months;
 mod stock;
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::io::{BufRead, BufReader, Write};
 use std::net::{TcpListener, TcpStream};
@@ -403,8 +405,9 @@ fn receive(
     for mut stream in listener.incoming().flatten().map(BufReader::new) {
         let (head, body) = read_message(&mut stream);
         let status = statuses.next().unwrap_or(200);
+        let retry = if status == 429 { "retry-after: 2\r\n" } else { "" };
         let answer = format!(
-            "HTTP/1.1 {status} X\r\nlocation: /elsewhere\r\nconnection: close\r\ncontent-length: 0\r\n\r\n"
+            "HTTP/1.1 {status} X\r\nlocation: /elsewhere\r\n{retry}connection: close\r\ncontent-length: 0\r\n\r\n"
         );
         stream.get_mut().write_all(answer.as_bytes()).unwrap();
         if got.send((head, serde_json::from_slice(&body).unwrap())).is_err() {
@@ -447,6 +450,48 @@ fn a_webhook_gets_an_event_again_until_it_takes_it() {
     }
     events.dedup();
     assert_eq!(steps(&events), steps_of("t"));
+}
+
+#[test]
+fn a_webhook_is_signed_with_two_secrets_waits_as_it_is_asked_and_ends_at_410() {
+    let (listener, secrets) = (TcpListener::bind("127.0.0.1:0").unwrap(), folder("http-secrets"));
+    let [new, old] = ["A", "B"].map(|letter| {
+        fs::write(secrets.join(letter), letter.repeat(32)).unwrap();
+        secrets.join(letter)
+    });
+    let url = format!("http://{}/hook", listener.local_addr().unwrap());
+    let (to, got) = mpsc::channel();
+    thread::spawn(move || receive(&listener, [429, 410].into_iter(), &to));
+    let hook = format!("[[webhook]]\nurl = {url:?}\nsecret_file = {new:?}\nold_secret_file = {old:?}");
+    let mut fleet = Fleet::with("http-webhook-rules", 1, &format!("{CARRIES}\n{hook}"));
+    let mut task = delivery();
+    task["id"] = "t".into();
+    assert!(fleet.ctl_with(&["submit"], &task.to_string()).status.success());
+
+    let next = || got.recv_timeout(Duration::from_secs(60)).unwrap();
+    let header = |head: &str, name| {
+        head.lines()
+            .find_map(|line| line.strip_prefix(name))
+            .unwrap()
+            .to_owned()
+    };
+    let [(first, event), (second, _)] = [next(), next()];
+    let [sent, again] =
+        [&first, &second].map(|head| header(head, "webhook-timestamp: ").parse::<u64>().unwrap());
+    assert!(again >= sent + 2, "{sent}, {again}");
+    let signatures = header(&first, "webhook-signature: ");
+    assert_eq!(
+        BTreeSet::from_iter(signatures.split(' ').filter(|one| one.starts_with("v1,"))).len(),
+        2
+    );
+    until("it warns", || {
+        out(&fleet.ctl(&["health"])).contains("410 Gone").then_some(())
+    });
+    assert!(got.try_recv().is_err());
+
+    fleet.orchestrator = None;
+    fleet.start_orchestrator();
+    assert_eq!(next().1, event);
 }
 
 #[test]

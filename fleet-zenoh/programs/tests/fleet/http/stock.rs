@@ -142,6 +142,19 @@ fn a_load_that_is_cleared_and_picked_again_adds_up_and_the_story_names_who_did_i
 }
 
 #[test]
+fn a_pick_that_may_not_have_happened_is_cleared_with_a_load_of_0() {
+    let (mut fleet, client) = site("stock-zero");
+    let stops = json!([{ "x": 1, "y": 0, "load": [1], "service": 600 }, { "x": 300, "y": 0, "load": [-1] }]);
+    assert!(client.answer("PUT", "tasks/box", &json!({ "stops": stops })).0 < 300);
+    until("it picks", || {
+        (fleet.status()["robots"][0]["activity"] == "working").then_some(())
+    });
+    kill_robot(&mut fleet);
+    ctl(&fleet, &["clear", "robot-1", "box", "--as", "anna"]);
+    until_loads(&client, &json!([[[0.0], "cleared", "anna"]]));
+}
+
+#[test]
 fn a_stranded_load_is_put_down_elsewhere_by_its_robot_or_delivered_by_hand() {
     let (mut fleet, client) = site("stock-unload");
     submit(&client, "heavy", 50.0);
