@@ -1,6 +1,7 @@
 //! Files as people and their programs save them. The same content gives the same result however it was saved, or an
 //! error that names the cause.
 
+pub mod durable;
 #[cfg(feature = "calendar")]
 pub mod moment;
 #[cfg(feature = "calendar")]

@@ -44,7 +44,7 @@ impl Folder {
 
     /// From now on it is a folder of its own.
     pub(crate) fn settle(&self) -> io::Result<()> {
-        fs::write(&self.note, self.now.as_deref().unwrap_or_default())
+        fleet_files::durable::replace(&self.note, self.now.as_deref().unwrap_or_default())
     }
 
     /// Whether this very copy has [got its halt](Self::note_halt). A copy of it has not.
@@ -62,7 +62,7 @@ impl Folder {
 
     /// Marks `folder` as a backup of the orchestrator `name`, until it [settles](Self::settle).
     pub(crate) fn mark_as_backup(folder: &Path, name: &str) -> io::Result<()> {
-        fs::write(folder.join(format!("{name}.folder")), BACKUP)
+        fleet_files::durable::replace(&folder.join(format!("{name}.folder")), BACKUP)
     }
 
     /// The orchestrator of which `folder` is marked as a backup.

@@ -17,6 +17,7 @@ use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
 use fleet_core::{Action, Epoch, RobotId, TaskId, UtcTime};
+use fleet_zenoh::site::shared::files::rotate;
 use serde::Deserialize;
 use serde_json::json;
 use tracing::error;
@@ -24,10 +25,49 @@ use tracing::error;
 use crate::traces::{RobotSpans, Tracer};
 use crate::{names, node};
 
-/// The writer of a robot's execution log. Without a file, it discards the lines.
+/// A file of this many bytes gets a number, and this many such files stay.
+const LONGEST: u64 = 16 << 20;
+const OLDER: u32 = 4;
+
+/// A file of lines that does not grow for ever.
+#[derive(Debug)]
+struct Lines {
+    file: File,
+    path: PathBuf,
+    bytes: u64,
+    /// A pipe, a device or a link is not renamed.
+    is_plain: bool,
+}
+
+impl Lines {
+    fn open(path: &Path) -> io::Result<Self> {
+        let file = OpenOptions::new().create(true).append(true).open(path)?;
+        Ok(Lines {
+            bytes: file.metadata()?.len(),
+            is_plain: path.symlink_metadata()?.is_file(),
+            path: path.to_owned(),
+            file,
+        })
+    }
+
+    fn add(&mut self, line: &str) -> io::Result<()> {
+        self.file.write_all(line.as_bytes())?;
+        self.bytes += line.len() as u64;
+        if self.is_plain && self.bytes >= LONGEST {
+            // If the folder is read-only, the file goes on growing, and the next try comes much later.
+            self.bytes = 0;
+            rotate(&self.path, OLDER)?;
+            *self = Lines::open(&self.path)?;
+        }
+        Ok(())
+    }
+}
+
+/// The writer of a robot's execution log. Without a file, it discards the lines. At 16 MiB the file becomes `<name>.1`, and four such
+/// files stay.
 #[derive(Debug)]
 pub struct Log {
-    file: Option<File>,
+    file: Option<Lines>,
     robot: String,
     spans: Option<RobotSpans>,
 }
@@ -38,10 +78,9 @@ impl Log {
     /// # Errors
     /// If the system refuses.
     pub fn open(path: Option<&Path>, robot: RobotId) -> Result<Self, String> {
-        let open = |path: &Path| OpenOptions::new().create(true).append(true).open(path);
         let refused = |path: &Path, error: io::Error| format!("robot.log: {}: {error}", path.display());
         let file = path
-            .map(|path| open(path).map_err(|error| refused(path, error)))
+            .map(|path| Lines::open(path).map_err(|error| refused(path, error)))
             .transpose()?;
         Ok(Log {
             file,
@@ -91,7 +130,7 @@ impl Log {
     /// In one call, so that a process that is killed leaves whole lines.
     fn write(&mut self, line: &serde_json::Value) {
         if let Some(file) = &mut self.file
-            && let Err(error) = file.write_all((names::json::line(line) + "\n").as_bytes())
+            && let Err(error) = file.add(&(names::json::line(line) + "\n"))
         {
             error!("robot.log: {error}");
         }
@@ -213,6 +252,22 @@ mod tests {
             what: what.into(),
             task,
         }
+    }
+
+    #[test]
+    fn a_full_log_gets_a_number_and_four_older_ones_stay() {
+        let folder = std::env::temp_dir().join(format!("fleet-log-{}", std::process::id()));
+        std::fs::create_dir_all(&folder).unwrap();
+        let (path, robot) = (folder.join("robot.log"), RobotId::from_u128(1));
+        for _ in 0..6 {
+            File::create(&path).unwrap().set_len(LONGEST).unwrap();
+            let mut log = Log::open(Some(&path), robot).unwrap();
+            ["up", "down"].into_iter().for_each(|what| log.process(what));
+        }
+        let lines = read(&[path]).unwrap();
+        assert_eq!((lines.len(), &*lines[0].what), (1, "down"));
+        assert_eq!(std::fs::read_dir(&folder).unwrap().count(), 5);
+        std::fs::remove_dir_all(folder).unwrap();
     }
 
     #[test]

@@ -13,7 +13,7 @@ mod writer;
 use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::mpsc::{Receiver, SyncSender, TrySendError, channel, sync_channel};
+use std::sync::mpsc::{Receiver, RecvTimeoutError, SyncSender, TrySendError, channel, sync_channel};
 use std::sync::{Arc, Mutex};
 use std::thread;
 use std::time::Duration;
@@ -80,7 +80,7 @@ enum Message {
 }
 
 /// The audit of one program. Clones write to the same file. A separate thread writes the records, so that callers do
-/// not wait for the disk.
+/// not wait for the disk. It syncs each record within half a second.
 ///
 /// Dropping the last clone waits for up to two seconds until all records are on disk.
 #[derive(Clone, Debug)]
@@ -113,14 +113,19 @@ impl Audit {
         let (messages, queue) = sync_channel(QUEUE);
         let (end, ended) = channel::<()>();
         let write = move || {
-            for message in queue {
-                match message {
-                    Message::Record(record) => writer.write(&record),
-                    Message::Flush(done) => {
+            loop {
+                match queue.recv_timeout(writer.until_sync().unwrap_or(Duration::MAX)) {
+                    Ok(Message::Record(record)) => writer.write(&record),
+                    Ok(Message::Flush(done)) => {
                         writer.sync();
                         // Who asked may have given up.
                         let _ = done.try_send(());
                     }
+                    Err(RecvTimeoutError::Timeout) => {}
+                    Err(RecvTimeoutError::Disconnected) => break,
+                }
+                if writer.until_sync() == Some(Duration::ZERO) {
+                    writer.sync();
                 }
             }
             writer.sync();

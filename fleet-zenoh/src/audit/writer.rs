@@ -1,10 +1,11 @@
 //! Lines in files that do not grow for ever.
 
-use std::fs::{self, File, OpenOptions};
+use std::fs::{File, OpenOptions};
 use std::io::{self, Read, Seek, SeekFrom, Write};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::{Duration, Instant};
 
 use fleet_core::UtcTime;
 use serde::Serialize;
@@ -12,9 +13,12 @@ use time::OffsetDateTime;
 use time::format_description::well_known::Rfc3339;
 
 use super::{AuditRecord, Keep};
+use crate::folders;
 
 /// A file takes a few lines at least.
 const SMALLEST: u64 = 4_096;
+/// A line is durable after this time. Lines within it share one sync.
+const SYNC: Duration = Duration::from_millis(500);
 
 pub(super) struct Writer {
     path: PathBuf,
@@ -23,6 +27,8 @@ pub(super) struct Writer {
     written: u64,
     /// The last line was not written as a whole.
     torn: bool,
+    /// When the oldest line was written that is not durable.
+    unsynced: Option<Instant>,
     lost: Arc<AtomicU64>,
 }
 
@@ -33,6 +39,7 @@ impl Writer {
             path: path.to_owned(),
             written: file.metadata()?.len(),
             torn: is_torn(path)?,
+            unsynced: None,
             keep,
             file,
             lost,
@@ -41,6 +48,7 @@ impl Writer {
 
     /// One that cannot be written is lost, and counted.
     pub(super) fn write(&mut self, record: &AuditRecord) {
+        self.unsynced.get_or_insert_with(Instant::now);
         let lost = self.lost.swap(0, Ordering::Relaxed);
         if lost > 0 {
             let told = AuditRecord::refused(record.at, "", "audit", format_args!("{lost} entries were lost"));
@@ -53,7 +61,13 @@ impl Writer {
         }
     }
 
+    /// How long the next sync can wait. `None` if all is durable.
+    pub(super) fn until_sync(&self) -> Option<Duration> {
+        self.unsynced.map(|since| SYNC.saturating_sub(since.elapsed()))
+    }
+
     pub(super) fn sync(&mut self) {
+        self.unsynced = None;
         // That the disk fails is seen, and counted, with the next line.
         let _ = self.file.sync_data();
     }
@@ -77,28 +91,10 @@ impl Writer {
     /// Every file gets the next number, and the last one goes if all numbers are taken.
     fn begin_file(&mut self) -> io::Result<()> {
         self.file.sync_data()?;
-        // If an earlier attempt failed half-way, some files have moved already: no older one may go for that.
-        if self.path.exists() {
-            let is_free = |number: &u32| !self.numbered(*number).exists();
-            let free = (1..=self.keep.files).find(is_free).unwrap_or(self.keep.files);
-            for number in (0..free).rev() {
-                fs::rename(self.numbered(number), self.numbered(number + 1))?;
-            }
-            if self.keep.files == 0 {
-                fs::remove_file(&self.path)?;
-            }
-        }
+        folders::rotate(&self.path, self.keep.files)?;
         self.file = append(&self.path)?;
         (self.written, self.torn) = (0, false);
         Ok(())
-    }
-
-    fn numbered(&self, number: u32) -> PathBuf {
-        let mut name = self.path.clone().into_os_string();
-        if number > 0 {
-            name.push(format!(".{number}"));
-        }
-        name.into()
     }
 }
 
@@ -107,7 +103,10 @@ fn append(path: &Path) -> io::Result<File> {
     options.append(true).create(true);
     #[cfg(unix)]
     std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
-    options.open(path)
+    let file = options.open(path)?;
+    // Some folders cannot be read. A file in such a one is better than no audit.
+    let _ = folders::sync_beside(path);
+    Ok(file)
 }
 
 /// Whether the last line of a file has no end: the program or the machine stopped while it was written.

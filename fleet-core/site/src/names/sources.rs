@@ -1,7 +1,7 @@
 //! Fills the table of long names from a node and from a file.
 
-use std::fs::{self, File};
-use std::io::{self, Read, Write};
+use std::fs::File;
+use std::io::{self, Read};
 use std::path::Path;
 
 use fleet_core::{Event, Node, Task};
@@ -83,11 +83,7 @@ pub fn save(path: &Path, saved: u64) -> io::Result<u64> {
     if added != saved {
         let text: String = table.kept.names().flat_map(|name| [name, "\n"]).collect();
         drop(table);
-        let new = path.with_extension("names-new");
-        let mut file = File::create(&new)?;
-        file.write_all(text.as_bytes())?;
-        file.sync_data()?;
-        fs::rename(new, path)?;
+        fleet_files::durable::replace(path, text)?;
     }
     Ok(added)
 }

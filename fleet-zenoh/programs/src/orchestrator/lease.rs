@@ -49,7 +49,8 @@ impl Lease {
             return Ok(());
         }
         let text = "The lease that follows from link.assumed covers the time to connect again.\n";
-        fs::write(&self.note, text).map_err(|error| format!("data: {}: {error}", self.note.display()))
+        fleet_files::durable::replace(&self.note, text)
+            .map_err(|error| format!("data: {}: {error}", self.note.display()))
     }
 
     pub(super) fn announce(&self) {

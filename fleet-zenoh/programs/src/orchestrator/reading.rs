@@ -4,9 +4,8 @@
 //! plane. So `<name>.reading` in the data folder says which reading the site has. A journal without that file is from an
 //! earlier build. An orchestrator without either begins with the corrected reading, and yields if its fleet has the other.
 
-use std::fs::{self, File};
-use std::io::{self, Write};
 use std::path::{Path, PathBuf};
+use std::{fs, io};
 
 use fleet_zenoh::Handle;
 use tracing::warn;
@@ -132,12 +131,7 @@ impl Reading {
     }
 }
 
-/// After a power cut the file has the old word or the new one.
 fn replace(path: &Path, word: &str) -> io::Result<()> {
-    let new = path.with_extension("reading.new");
     path.parent().map_or(Ok(()), fs::create_dir_all)?;
-    let mut file = File::create(&new)?;
-    writeln!(file, "{word}")?;
-    file.sync_all()?;
-    fs::rename(new, path)
+    fleet_files::durable::replace(path, format!("{word}\n"))
 }

@@ -6,6 +6,7 @@ use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
+use fleet_files::durable;
 use fleet_live::Day;
 use fleet_zenoh::Handle;
 use tracing::warn;
@@ -85,7 +86,5 @@ fn read(file: &Path) -> io::Result<Day> {
 }
 
 fn write(file: &Path, day: &Day) -> io::Result<()> {
-    let new = file.with_extension("new");
-    fs::write(&new, serde_json::to_vec(day)?)?;
-    fs::rename(new, file)
+    durable::replace(file, serde_json::to_vec(day)?)
 }

@@ -1,6 +1,5 @@
 //! A robot that follows its measured links, and reports where its components run.
 
-use std::fs;
 use std::path::{Path, PathBuf};
 
 use fleet_core::NodeId;
@@ -165,8 +164,5 @@ fn log(follower: &Follower) {
 
 fn write(path: &Path, follower: &Follower) -> std::io::Result<()> {
     let state = json!({ "version": 1, "loss": follower.loss(), "components": follower.current() });
-    // Readers must never see half a file.
-    let new = path.with_extension("new");
-    fs::write(&new, format!("{state:#}\n"))?;
-    fs::rename(new, path)
+    fleet_files::durable::replace(path, format!("{state:#}\n"))
 }

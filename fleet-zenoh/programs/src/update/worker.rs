@@ -89,7 +89,7 @@ impl Worker {
         // Checks again: the file may have waited on the disk for a long time.
         self.fetch(artefact)?;
         let previous = self.folder.join(PREVIOUS);
-        fs::write(&previous, self.version()?).map_err(at(&previous))?;
+        fleet_files::durable::replace(&previous, self.version()?).map_err(at(&previous))?;
         sync(&previous)?;
         sync(&self.folder)?;
         info!("update: installing version {}", artefact.version);
