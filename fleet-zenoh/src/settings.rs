@@ -18,6 +18,8 @@ const SHORTEST_RETRY: Duration = Duration::from_millis(1);
 /// it after 3 s, and Zenoh's own never do. Linux repeats an unanswered request after 1 and 3 s, or each second up to 5 s,
 /// and next after 7 s. So with Zenoh's links, an attempt has long succeeded at this time, or has had no answer.
 const ATTEMPT: Duration = Duration::from_millis(6500);
+/// The most programs that one is linked with. Zenoh's own limit is 1,000, and it refuses the next without a word.
+const SESSIONS: usize = 16_384;
 /// What a silent router has parted comes together within 3 s, and a client soon tries its next router.
 const ROUTED_ATTEMPT: Duration = Duration::from_secs(2);
 /// The queues of the priorities that frames have.
@@ -299,6 +301,7 @@ impl ZenohSettings {
             ),
             ("transport/link/tx/lease", self.lease.as_millis().to_string()),
             ("transport/unicast/open_timeout", attempt.to_string()),
+            ("transport/unicast/max_sessions", SESSIONS.to_string()),
             // The end that accepts must not give up first, as that can leave a dead link too.
             (
                 "transport/unicast/accept_timeout",
@@ -382,6 +385,15 @@ mod tests {
             let time = |end| config.get_json(&format!("transport/unicast/{end}_timeout"));
             assert_eq!(["open", "accept"].map(|end| time(end).unwrap()), times);
         }
+    }
+
+    #[test]
+    fn a_program_takes_more_sessions_than_a_large_fleet_has_robots() {
+        let config = ZenohSettings::default().config().unwrap();
+        assert_eq!(
+            config.get_json("transport/unicast/max_sessions").unwrap(),
+            "16384"
+        );
     }
 
     #[test]

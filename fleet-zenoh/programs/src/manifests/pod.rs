@@ -237,6 +237,8 @@ fn key_copier() -> Value {
         "command": ["sh", "-c", include_str!("copy-key.sh"), "sh", SECRETS, CERTS],
         "env": [{ "name": "ORCHESTRATOR_ID", "valueFrom": { "fieldRef": { "fieldPath": "metadata.name" } } }],
         "volumeMounts": [mount(SECRETS_VOLUME, SECRETS, true), mount(CERTS_VOLUME, CERTS, false)],
+        // A namespace with a quota refuses a container without these.
+        "resources": { "requests": { "cpu": "10m", "memory": "16Mi" }, "limits": { "cpu": "100m", "memory": "32Mi" } },
         "startupProbe": { "exec": is_ready, "periodSeconds": 1, "failureThreshold": 60 },
         "securityContext": { "allowPrivilegeEscalation": false, "readOnlyRootFilesystem": true, "capabilities": { "drop": ["ALL"] } },
     })
