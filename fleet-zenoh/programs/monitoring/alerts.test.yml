@@ -204,3 +204,66 @@ tests:
         exp_alerts:
           - exp_labels: {fleet: f, severity: warning}
             exp_annotations: {summary: "A load is stranded on a robot. fleetctl status says where, and how to clear it."}
+  - interval: 1m
+    input_series:
+      - series: 'fleet_incidents{fleet="f",instance="a",kind="blocked"}'
+        values: 0x29 2x30
+      - series: 'fleet_leader{fleet="f",instance="a"}'
+        values: 1x59
+    alert_rule_test:
+      - {alertname: FleetJam, eval_time: 29m}
+      - alertname: FleetJam
+        eval_time: 59m
+        exp_alerts:
+          - exp_labels: {fleet: f, severity: warning}
+            exp_annotations: {summary: "Robots are blocked. fleetctl traffic says who waits for whom."}
+  - interval: 1m
+    input_series:
+      - series: 'fleet_longest_gate_wait_seconds{fleet="f",instance="a"}'
+        values: 290x29 310x30
+      - series: 'fleet_leader{fleet="f",instance="a"}'
+        values: 1x59
+    alert_rule_test:
+      - {alertname: FleetGateWait, eval_time: 29m}
+      - alertname: FleetGateWait
+        eval_time: 59m
+        exp_alerts:
+          - exp_labels: {fleet: f, severity: warning}
+            exp_annotations: {summary: "A robot has queued at a gate for five minutes. Run fleetctl traffic."}
+  - interval: 1m
+    input_series:
+      - series: 'fleet_incidents{fleet="f",instance="a",kind="halted"}'
+        values: 0x19 1x40
+      - series: 'fleet_leader{fleet="f",instance="a"}'
+        values: 1x59
+    alert_rule_test:
+      - {alertname: FleetHalted, eval_time: 29m}
+      - alertname: FleetHalted
+        eval_time: 59m
+        exp_alerts:
+          - exp_labels: {fleet: f, severity: warning}
+            exp_annotations: {summary: "Robots have been halted for 15 minutes. fleetctl status says by whom, and why."}
+  - interval: 1m
+    input_series:
+      - series: 'fleet_incidents{fleet="f",instance="a",kind="too-near"}'
+        values: 0x26 2x33
+      - series: 'fleet_leader{fleet="f",instance="a"}'
+        values: 1x59
+    alert_rule_test:
+      - {alertname: FleetIncident, eval_time: 29m}
+      - alertname: FleetIncident
+        eval_time: 59m
+        exp_alerts:
+          - exp_labels: {fleet: f, severity: warning, kind: too-near}
+            exp_annotations: {summary: "An incident lasts: too-near. The live page has the steps that end it."}
+  - interval: 1m
+    input_series:
+      - series: 'fleet_health_check_level{fleet="f",instance="a",node="o2",check="disk-sync"}'
+        values: 0x29 1x30
+    alert_rule_test:
+      - {alertname: FleetDiskSick, eval_time: 29m}
+      - alertname: FleetDiskSick
+        eval_time: 59m
+        exp_alerts:
+          - exp_labels: {fleet: f, severity: warning, node: o2}
+            exp_annotations: {summary: "The disk of o2 is slow or fails. Run fleetctl status."}

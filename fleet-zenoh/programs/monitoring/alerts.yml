@@ -54,6 +54,35 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "A robot needs a person: {{ $labels.condition }}. Run fleetctl status."
+      - alert: FleetJam
+        expr: max by (fleet) (fleet_incidents{kind="blocked"} and on (instance) fleet_leader == 1) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "Robots are blocked. fleetctl traffic says who waits for whom."
+      - alert: FleetGateWait
+        expr: max by (fleet) (fleet_longest_gate_wait_seconds and on (instance) fleet_leader == 1) > 300
+        labels: {severity: warning}
+        annotations:
+          summary: "A robot has queued at a gate for five minutes. Run fleetctl traffic."
+      - alert: FleetHalted
+        expr: max by (fleet) (fleet_incidents{kind="halted"} and on (instance) fleet_leader == 1) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Robots have been halted for 15 minutes. fleetctl status says by whom, and why."
+      - alert: FleetIncident
+        expr: max by (fleet, kind) (fleet_incidents{kind!~"blocked|halted|fallen|doubted-pose|stranded|no-majority"} and on (instance) fleet_leader == 1) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "An incident lasts: {{ $labels.kind }}. The live page has the steps that end it."
+      - alert: FleetDiskSick
+        expr: max by (fleet, node) (fleet_health_check_level{check="disk-sync"} < 3) > 0
+        for: 15s
+        labels: {severity: warning}
+        annotations:
+          summary: "The disk of {{ $labels.node }} is slow or fails. Run fleetctl status."
       - alert: FleetUrgentTaskWaits
         expr: max by (fleet, priority) (fleet_longest_wait_seconds{priority=~"high|critical"} and on (instance) fleet_leader == 1) > 300
         labels: {severity: warning}

@@ -27,5 +27,6 @@ pub(super) fn check(settings: &Settings, node: &Node) -> Result<(), Wrong> {
         );
         return Err(Wrong::new("witnesses", why));
     }
-    fs::write(&path, named).map_err(|error| Wrong::new("data", format_args!("{}: {error}", path.display())))
+    fleet_files::durable::replace(&path, named)
+        .map_err(|error| Wrong::new("data", format_args!("{}: {error}", path.display())))
 }

@@ -4,9 +4,9 @@ use std::time::Duration;
 
 use fleet_core::drive::NodeAccess;
 use fleet_core::{NodeId, Time};
-use fleet_site::names;
 use tracing::warn;
 
+use super::news::list;
 use crate::Handle;
 
 /// The time between two looks. A node that has just started states within it that it follows.
@@ -30,10 +30,9 @@ impl Holdouts {
         let found = node.with_turn(|turn| turn.node.succession_waits_for(turn.now));
         let before = std::mem::replace(&mut self.seen, found.unwrap_or_default());
         if !before.is_empty() && before == self.seen && before != self.told {
-            let list = Vec::from_iter(before.iter().map(|node| names::shown(node.uuid().as_u128())));
             warn!(
                 "no witness can be replaced until these run, with this release and with succession.enabled: {}",
-                list.join(", ")
+                list(&before)
             );
             self.told = before;
         }

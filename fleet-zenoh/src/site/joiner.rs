@@ -177,6 +177,12 @@ impl Joiner {
         self
     }
 
+    /// Only the programs of a site may use this.
+    #[doc(hidden)]
+    pub fn disk(&self) -> super::disk::DiskWatch {
+        self.journal.storage().watch()
+    }
+
     /// Opens the links, starts the node on a thread of its own, and then makes the body. The node joins the fleet as soon
     /// as an orchestrator answers. With `link.mode = "client"` this call waits for the first link, until `stop` is set.
     ///

@@ -17,7 +17,7 @@ use super::holdouts::Holdouts;
 use super::links::{Following, Neighbours};
 use super::map::{Follower, OnMap};
 use super::node::{self, Calendar, Running};
-use super::{Error, ErrorKind, Fleet, news};
+use super::{Error, ErrorKind, Fleet, news, robot_name};
 use crate::{FleetId, Handle, monotonic};
 
 /// How long a robot that has given all back waits until the witnesses have noted that.
@@ -82,7 +82,7 @@ impl<B: Body> Member<B> {
     ) -> Self {
         Member {
             executor: Executor::new(body),
-            name: names::shown(id.uuid().as_u128()),
+            name: robot_name(id),
             clock: Box::new(monotonic()),
             follower,
             following: Following::new(network.neighbours.clone()),

@@ -14,6 +14,7 @@
 //! The [crate's page](crate) shows such a robot.
 
 mod access;
+mod disk;
 mod error;
 mod first_witnesses;
 mod fleet;
@@ -55,6 +56,12 @@ use tracing_subscriber::layer::SubscriberExt;
 pub mod shared {
     pub mod access {
         pub use crate::site::access::{AccessList, DOCUMENT};
+    }
+    pub mod disk {
+        pub use crate::site::disk::{DiskTrouble, DiskWatch, SLOW};
+    }
+    pub mod files {
+        pub use crate::folders::rotate;
     }
     pub mod keys {
         pub use crate::site::keys::{read, read_file};

@@ -4,6 +4,7 @@ use fleet_core::{Event, NodeId};
 use fleet_site::names;
 use tracing::{error, info, warn};
 
+use super::fleet::robot_name;
 use super::{map, traffic};
 
 /// Logs what people must know to get a robot into its fleet.
@@ -20,7 +21,7 @@ pub(super) fn log(name: &str, event: &Event) {
             );
         }
         Event::RobotRefused(robot) => {
-            error!("{}", traffic::refused(&names::shown(robot.uuid().as_u128())));
+            error!("{}", traffic::refused(&robot_name(*robot)));
         }
         _ => match about_witnesses(event) {
             Some((true, text)) => error!("{name}: {text}"),
@@ -30,11 +31,13 @@ pub(super) fn log(name: &str, event: &Event) {
     }
 }
 
+/// The names of `nodes`, for people.
+pub(super) fn list(nodes: &[NodeId]) -> String {
+    Vec::from_iter(nodes.iter().map(|node| robot_name(node.robot()))).join(", ")
+}
+
 /// Returns whether a person must act on this event about the witnesses or the link to them, and what to tell people.
 pub fn about_witnesses(event: &Event) -> Option<(bool, String)> {
-    let list = |nodes: &[NodeId]| {
-        Vec::from_iter(nodes.iter().map(|node| names::shown(node.uuid().as_u128()))).join(", ")
-    };
     Some(match event {
         Event::Witnesses(edition) => {
             let present = list(edition.witnesses());
@@ -50,6 +53,13 @@ pub fn about_witnesses(event: &Event) -> Option<(bool, String)> {
                 list(silent)
             );
             (true, text)
+        }
+        Event::LeftBehind(witness) => {
+            let text = format!(
+                "{} has been away for longer than timing.remember, so the others go on without it. When it is back and they are up, it gets its tasks anew from them",
+                list(&[*witness])
+            );
+            (false, text)
         }
         Event::LinkTooNarrow => {
             let text = "the link is too narrow for this fleet: widen it, or raise timing.heartbeat";

@@ -8,8 +8,9 @@ use std::{fs, io};
 use fleet_core::journal::{FileError, FileStorage, Journal, Recovered, Storage};
 use fleet_core::{Invalid, Node, Time, UtcTime};
 use fleet_encryption::{Encrypted, KeyError, Keys, StorageError};
-use tracing::{error, info};
+use tracing::{error, info, warn};
 
+use super::disk::{DiskTrouble, DiskWatch};
 use crate::link::Metered;
 use crate::{Handle, Runner, ZenohTransport};
 
@@ -22,14 +23,21 @@ const CALENDAR: Duration = Duration::from_secs(10);
 const END: Duration = Duration::from_secs(5);
 
 /// The file of a journal. It logs when writing fails and when it works again; in between the node is silent.
+/// It also measures its syncs, so that a witness with a slow disk leaves the lead to another.
 #[derive(Debug)]
 pub struct Disk {
     storage: Encrypted<FileStorage>,
     path: PathBuf,
-    fails: bool,
+    watch: DiskWatch,
 }
 
 impl Disk {
+    /// Only the programs of a site may use this.
+    #[doc(hidden)]
+    pub fn watch(&self) -> DiskWatch {
+        self.watch.clone()
+    }
+
     fn file_error(&self, action: &'static str, error: StorageError<FileError>) -> FileError {
         let source = match error {
             StorageError::Storage(error) => return error,
@@ -44,14 +52,16 @@ impl Disk {
 
     fn note_write<T>(&mut self, result: Result<T, StorageError<FileError>>) -> Result<T, FileError> {
         let result = result.map_err(|error| self.file_error("write", error));
+        let failed = self
+            .watch
+            .note_failure(result.as_ref().err().map(FileError::to_string));
         match &result {
-            Err(error) if !self.fails => {
+            Err(error) if !failed => {
                 error!("data: {error}: this node is silent until it works again")
             }
-            Ok(_) if self.fails => info!("data: the journal is written again"),
+            Ok(_) if failed => info!("data: the journal is written again"),
             _ => {}
         }
-        self.fails = result.is_err();
         result
     }
 }
@@ -66,18 +76,26 @@ impl Storage for Disk {
     }
 
     fn append(&mut self, bytes: &[u8]) -> Result<(), FileError> {
-        let result = self.storage.append(bytes);
+        let result = self.watch.watch(|| self.storage.append(bytes));
         self.note_write(result)
     }
 
     fn sync(&mut self) -> Result<(), FileError> {
-        let result = self.storage.sync();
+        let was_slow = self.watch.is_slow();
+        let result = self.watch.time(|| self.storage.sync());
+        if let Some(DiskTrouble::Slow(why)) = (!was_slow).then(|| self.watch.trouble()).flatten() {
+            warn!("data: {why}");
+        }
         self.note_write(result)
     }
 
     fn replace(&mut self, content: &[u8]) -> Result<(), FileError> {
-        let result = self.storage.replace(content);
+        let result = self.watch.watch(|| self.storage.replace(content));
         self.note_write(result)
+    }
+
+    fn is_slow(&self) -> Option<bool> {
+        Some(self.watch.is_slow())
     }
 }
 
@@ -100,7 +118,7 @@ pub fn journal_with_keys(data: &Path, name: &str, keys: Keys) -> Result<(Journal
     Journal::open(Disk {
         storage: Encrypted::new(storage, keys),
         path,
-        fails: false,
+        watch: DiskWatch::new(data),
     })
     .map_err(|error| format!("data: the journal of {name}: {error}"))
 }

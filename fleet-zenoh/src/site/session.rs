@@ -148,6 +148,9 @@ pub fn certificate(settings: &Settings) -> Result<Option<Tls>, Wrong> {
     };
     names::load(&table.folder.join(NAMES));
     let mut tls = Tls::open(&table.folder, node::utc()).map_err(|error| Wrong::new("tls.folder", error))?;
+    if let Some(why) = tls.why_invalid(node::utc()) {
+        tracing::error!("tls.folder: no link works with this certificate: {why}");
+    }
     if tls.fleet().to_string() != settings.fleet {
         let message = format!(
             "is of the fleet {0}, and this is {1}: write --fleet {0}, or use a certificate of {1}",

@@ -1,5 +1,7 @@
 //! Halts in words, and what robots have confirmed of them.
 
+use std::collections::BTreeMap;
+
 use fleet_core::UtcTime;
 use fleet_site::protocol::{HaltRecord, Question, RobotStatus, Status, Verb};
 use serde::{Deserialize, Serialize};
@@ -35,6 +37,9 @@ impl Question for GetHalts {
 #[serde(default)]
 pub(super) struct Halts {
     leads: bool,
+    orchestrator: String,
+    journal_fails: bool,
+    disks: BTreeMap<String, String>,
     pub(super) robots: Vec<RobotHalt>,
     pub(super) halts: Vec<HaltRecord>,
 }
@@ -49,6 +54,15 @@ pub(super) struct RobotHalt {
 }
 
 impl Halts {
+    /// Why the orchestrator cannot tell robots of an order, if its disk is the cause.
+    pub(super) fn disk_failure(&self) -> Option<String> {
+        let why = self
+            .disks
+            .get(&self.orchestrator)
+            .filter(|_| self.journal_fails)?;
+        Some(format!("cannot be told by {}: {why}", self.orchestrator))
+    }
+
     pub(super) fn robot(&self, name: &str) -> Option<&RobotHalt> {
         self.robots.iter().find(|robot| robot.robot == name)
     }

@@ -385,7 +385,9 @@ fn unconfirmed(status: Option<&Halts>, robots: &[String], resumes: bool) -> BTre
         None => Some("the orchestrators took the order, and do not answer any more".to_owned()),
         Some(None) => Some("has never reported".to_owned()),
         Some(Some(robot)) if robot.is(if resumes { "free" } else { "halted" }) => None,
-        Some(Some(robot)) => Some(robot.why_unconfirmed(resumes)),
+        Some(Some(robot)) => status?
+            .disk_failure()
+            .or_else(|| Some(robot.why_unconfirmed(resumes))),
     };
     robots
         .iter()

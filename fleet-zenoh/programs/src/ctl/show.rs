@@ -186,6 +186,7 @@ pub(super) fn status(statuses: &[Received<Status>], json: bool) -> Result<(), Fa
     );
     let row = |status: &Received<Status>| {
         let state = match status {
+            _ if status.journal_fails => "disk fails",
             _ if status.leads => "leads",
             _ if status.kept_out.is_some() => "kept out",
             _ if !status.is_ready() => "not ready",
@@ -204,6 +205,24 @@ pub(super) fn status(statuses: &[Received<Status>], json: bool) -> Result<(), Fa
     table(&["orchestrator", "is", "start"], rows.into_iter());
     for why in statuses.iter().filter_map(|status| status.kept_out.as_ref()) {
         outln!("{why}");
+    }
+    // Each orchestrator knows best of its own disk.
+    let mut disks = best.disks.clone();
+    for status in statuses {
+        disks.extend(
+            status
+                .disks
+                .get_key_value(&status.orchestrator)
+                .map(|(name, why)| (name.clone(), why.clone())),
+        );
+    }
+    for (program, why) in disks {
+        outln!("{program}: {why}");
+    }
+    for name in &best.left_behind {
+        outln!(
+            "{name} was away for too long, and is left behind. Start it: it gets its tasks anew from the others"
+        );
     }
     if !best.observes.is_empty() {
         outln!("witnesses: {}", best.observes.join(", "));

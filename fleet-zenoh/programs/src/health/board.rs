@@ -12,7 +12,7 @@ use fleet_site::retirement::Roster;
 use super::Report;
 use super::checks::rounded;
 use super::threads::lock;
-use crate::setup::{AVAILABILITY, VEHICLE};
+use crate::setup::{AVAILABILITY, DISK_SYNC, VEHICLE};
 use crate::{names, node};
 
 /// The board lists at most this many programs.
@@ -144,6 +144,17 @@ impl Board {
         failed
             .map(|check| check.name.replace(char::is_control, " "))
             .collect()
+    }
+
+    /// What is wrong with the disks of programs, by the names that people see.
+    pub(crate) fn sick_disks(&self) -> BTreeMap<String, String> {
+        let is_sick =
+            |check: &&Status| check.name == DISK_SYNC && matches!(check.level, Level::Warn | Level::Error);
+        let sick = |(name, latest): (&String, &Latest)| {
+            let why = latest.current().checks.iter().find(is_sick)?.message.clone();
+            (!why.is_empty()).then(|| (names::readable(name), why))
+        };
+        lock(&self.entries).iter().filter_map(sick).collect()
     }
 
     /// Why the body of `robot` is unavailable, or the errors and warnings of its vehicle, if its report is current.

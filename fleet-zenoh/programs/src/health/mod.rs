@@ -20,6 +20,7 @@ pub(crate) use checks::Checks;
 use fleet_core::NodeId;
 use fleet_live::http::Server;
 use fleet_zenoh::audit::Audit;
+use fleet_zenoh::site::shared::disk::DiskWatch;
 use fleet_zenoh::{Handle, Tls};
 pub(crate) use report::Report;
 use reporter::Reporter;
@@ -75,6 +76,12 @@ impl Monitoring {
     ) -> Result<(), String> {
         self.state.set_node(Some((node, links)));
         collect::start_node(&mut self.threads, self.state.clone(), audit)
+    }
+
+    /// Watches the writes to the program's journal.
+    pub(crate) fn watch_disk(&mut self, disk: DiskWatch) -> Result<(), String> {
+        let _ = self.state.disk.set(disk.clone()); // a program has one journal
+        collect::start_disk(&mut self.threads, &self.state.checks, disk)
     }
 
     /// Begins to report to the orchestrators. A program without a node is ready now.

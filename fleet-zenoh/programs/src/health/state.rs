@@ -1,10 +1,11 @@
 //! What the threads of health and metrics share.
 
-use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Mutex, OnceLock};
 use std::time::{Duration, Instant};
 
 use fleet_core::NodeId;
+use fleet_zenoh::site::shared::disk::{DiskTrouble, DiskWatch};
 use fleet_zenoh::{FleetId, Handle, Tls};
 use sysinfo::System;
 use tracing::warn;
@@ -56,6 +57,7 @@ pub(crate) struct State {
     pub(super) is_duplicate: AtomicBool,
     /// Since when the node does not answer.
     pub(super) unanswered: Mutex<Option<Instant>>,
+    pub(super) disk: OnceLock<DiskWatch>,
     node: Mutex<Option<(Handle, Neighbours)>>,
     /// The fields that all reports have in common.
     blank: Report,
@@ -98,6 +100,7 @@ impl State {
             is_leaving: AtomicBool::new(false),
             is_duplicate: AtomicBool::new(false),
             unanswered: Mutex::default(),
+            disk: OnceLock::new(),
             node: Mutex::default(),
             blank,
         })
@@ -136,13 +139,19 @@ impl State {
         }
     }
 
-    pub(crate) fn readiness(&self) -> Result<(), &'static str> {
+    /// A program with a slow disk is ready, and says that. Otherwise three such disks would cut all clients off.
+    pub(crate) fn readiness(&self) -> Result<Option<String>, String> {
+        let remark = match self.disk.get().and_then(DiskWatch::trouble) {
+            Some(DiskTrouble::Fails(why)) => return Err(why),
+            Some(DiskTrouble::Slow(why)) => Some(why),
+            None => None,
+        };
         if self.is_leaving.load(Ordering::Relaxed) {
-            Err("the program is stopping")
+            Err("the program is stopping".to_owned())
         } else if !self.has_joined.load(Ordering::Relaxed) {
-            Err("the program has not joined its fleet")
+            Err("the program has not joined its fleet".to_owned())
         } else {
-            self.liveness()
+            self.liveness().map(|()| remark).map_err(str::to_owned)
         }
     }
 }

@@ -1,8 +1,10 @@
 //! `/metrics` for Prometheus, and `/healthz` and `/readyz` for probes.
 
 mod counters;
+mod incidents;
 mod scrape;
 
+use std::fmt::Display;
 use std::net::SocketAddr;
 use std::sync::Arc;
 
@@ -24,7 +26,10 @@ type Shared = axum::extract::State<Arc<State>>;
 pub(crate) fn serve(address: SocketAddr, state: Arc<State>) -> Result<Server, String> {
     let router = Router::new()
         .route("/metrics", get(metrics))
-        .route("/healthz", get(async |state: Shared| probe(state.liveness())))
+        .route(
+            "/healthz",
+            get(async |state: Shared| probe(state.liveness().map(|()| None))),
+        )
         .route("/readyz", get(async |state: Shared| probe(state.readiness())))
         .fallback(async || (StatusCode::NOT_FOUND, "try /metrics, /healthz or /readyz\n"))
         .with_state(state);
@@ -47,9 +52,10 @@ async fn metrics(state: Shared) -> Response {
     }
 }
 
-fn probe(result: Result<(), &str>) -> (StatusCode, String) {
+fn probe(result: Result<Option<String>, impl Display>) -> (StatusCode, String) {
     match result {
-        Ok(()) => (StatusCode::OK, "ok\n".to_owned()),
+        Ok(None) => (StatusCode::OK, "ok\n".to_owned()),
+        Ok(Some(remark)) => (StatusCode::OK, format!("ok, but {remark}\n")),
         Err(why) => (StatusCode::SERVICE_UNAVAILABLE, format!("{why}\n")),
     }
 }

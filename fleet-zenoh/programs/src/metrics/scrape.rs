@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use fleet_core::health::{Effect, Level};
 use fleet_core::membership::{HaltState, Member};
-use fleet_core::{Phase, Priority, Turn};
+use fleet_core::{Condition, Phase, Priority, Turn};
 use fleet_site::protocol::TaskCounts;
 use fleet_site::retirement::Roster;
 use fleet_zenoh::link::LinkReport;
@@ -17,16 +17,18 @@ use prometheus_client::metrics::gauge::Gauge;
 use prometheus_client::registry::Registry;
 
 use super::counters::{set, waited};
+use super::incidents;
 use crate::health::{Program, Report, State};
 use crate::names;
 
 /// After this time a scrape goes without the node's gauges.
 const PATIENCE: Duration = Duration::from_secs(2);
-const ROBOT_STATES: [&str; 8] = [
+const ROBOT_STATES: [&str; 9] = [
     "silent",
     "halted",
     "unfit",
     "drained",
+    "blocked",
     "idle",
     "travelling",
     "working",
@@ -118,6 +120,7 @@ impl Gauges {
                 turn.node.stranded_loads().len() as f64,
             );
             gauges.robots(turn, roster, state.size);
+            gauges.incidents(turn);
         } else {
             gauges.one(
                 "planned_stops",
@@ -187,6 +190,26 @@ impl Gauges {
                 roster.expected(size) as f64,
             );
         }
+    }
+
+    fn incidents(&mut self, turn: &Turn<'_>) {
+        let help = "Robots, tasks or programs with this kind of incident";
+        let gauge = self.by("incidents", help, ["kind"]);
+        for (kind, total) in incidents::by_kind(turn) {
+            gauge([&kind], total as f64);
+        }
+        let waits = incidents::gate_waits(turn);
+        self.one(
+            "robots_at_gates",
+            "Robots that wait for their turn at a gate",
+            waits.len() as f64,
+        );
+        let longest = waits.into_iter().max().unwrap_or_default();
+        self.one(
+            "longest_gate_wait_seconds",
+            "Longest wait of those robots",
+            longest.as_secs_f64(),
+        );
     }
 
     fn links(&mut self, links: &[LinkReport]) {
@@ -286,6 +309,8 @@ fn robot_state(turn: &Turn<'_>, member: &Member) -> &'static str {
         "unfit"
     } else if turn.node.drain_of(id).is_some() {
         "drained"
+    } else if matches!(turn.node.condition(turn.now, id), Some(Condition::Blocked(_))) {
+        "blocked"
     } else {
         member.activity().name()
     }

@@ -35,7 +35,7 @@ use crate::setup::Settings;
 use crate::site::Site;
 use crate::traces::OrchestratorSpans;
 use crate::{alerts, holds, names, node, restore, retired, say, scheduler};
-pub use backup::{back_up, trust_copy};
+pub use backup::{back_up, prepare_for_earlier_build, trust_copy};
 use lease::Lease;
 use network::Network;
 use observers::Observers;
@@ -90,7 +90,8 @@ pub fn serve(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
     if let Some(rules) = &rules {
         traffic::control(&mut restored.node, rules)?;
     }
-    let monitoring = Monitoring::start(settings, Program::Orchestrator, Some(id), tls)?;
+    let mut monitoring = Monitoring::start(settings, Program::Orchestrator, Some(id), tls)?;
+    monitoring.watch_disk(restored.journal.storage().watch())?;
     let network = Network::open(settings, &link, id, map, stop)?;
     let site = Site::default();
     site.set_map(map.cloned());
@@ -168,6 +169,7 @@ impl Orchestrator<'_> {
             .with_site(self.site.clone())
             .with_traffic(self.rules.clone())
             .with_on_loss(self.settings.on_loss_with_load)
+            .with_disk(restored.journal.storage().watch())
             .with_history(self.feeds.history.clone())
             .with_health(self.monitoring.board());
         let (logger, reader) = say::channel();

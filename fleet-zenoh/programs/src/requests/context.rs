@@ -6,6 +6,7 @@ use fleet_core::{NodeId, RobotId, SubmitError, TaskId};
 use fleet_files::moment::{Calendar, TimeZone};
 use fleet_files::recurrence::Timestamp;
 use fleet_site::traffic::SiteRules;
+use fleet_zenoh::site::shared::disk::{DiskTrouble, DiskWatch};
 use fleet_zenoh::{Answer, FleetId, Handle, Turn};
 use serde::de::DeserializeOwned;
 use serde_json::Value;
@@ -52,9 +53,25 @@ pub(super) struct Context {
     pub(super) audit_writer: Scribe,
     pub(super) history: Option<Feed>,
     pub(super) health: Board,
+    pub(super) disk: Option<DiskWatch>,
 }
 
 impl Context {
+    pub(super) fn disk_trouble(&self) -> Option<DiskTrouble> {
+        self.disk.as_ref()?.trouble()
+    }
+
+    /// Refuses while this orchestrator cannot write its journal: it could neither store an order nor send it.
+    pub(super) fn check_disk(&self) -> Result<(), Refusal> {
+        match self.disk_trouble() {
+            Some(DiskTrouble::Fails(why)) => Err(Refusal::for_now(format_args!(
+                "{}: {why}",
+                names::node(self.me.id)
+            ))),
+            _ => Ok(()),
+        }
+    }
+
     /// Asks the node.
     pub(super) fn ask<R: Send + 'static>(
         &self,

@@ -37,6 +37,7 @@ use fleet_core::{Event, UtcTime, Waiting};
 use fleet_maps::SiteMap;
 use fleet_site::protocol::{Explain, GetEstimate, List, StopResult, Verb};
 use fleet_site::traffic::SiteRules;
+use fleet_zenoh::site::shared::disk::DiskWatch;
 use fleet_zenoh::{Handle, Turn};
 use serde_json::Value;
 use zenoh::query::{Query, Queryable};
@@ -128,6 +129,7 @@ pub struct Opening {
     health: Board,
     /// Users may count on an `Opening` being unwind safe. It only passes this on.
     history: AssertUnwindSafe<Option<Feed>>,
+    disk: Option<DiskWatch>,
     traffic: Option<SiteRules>,
     on_loss_with_load: fleet_core::OnLoss,
     from: Receiver<Item>,
@@ -170,6 +172,7 @@ pub fn opening(audit_writer: Scribe) -> Opening {
         },
         from,
         halts,
+        disk: None,
         traffic: None,
         on_loss_with_load: fleet_core::OnLoss::default(),
         health: Board::default(),
@@ -207,6 +210,14 @@ impl Opening {
     /// Lets `status` answer with the health of the fleet.
     pub(crate) fn with_health(self, health: Board) -> Self {
         Opening { health, ..self }
+    }
+
+    /// Lets the server name a disk that is slow or fails.
+    pub(crate) fn with_disk(self, disk: DiskWatch) -> Self {
+        Opening {
+            disk: Some(disk),
+            ..self
+        }
     }
 
     /// Lets the server note in the history who has given which order.
@@ -255,6 +266,7 @@ impl Opening {
             audit_writer: self.inbox.audit_writer,
             history: self.history.0,
             health: self.health,
+            disk: self.disk,
         });
         let mut worker = Worker {
             context: context.clone(),

@@ -164,6 +164,8 @@ impl Open {
         if look.is_new || !look.said.pending.is_empty() {
             self.note(context, &look.said);
         }
+        // After the node's turn, so that it keeps a halt until it can write again.
+        context.check_disk()?;
         match look.stage {
             _ if look.stays => Ok(None),
             Stage::NotReady | Stage::Act => Err(context.not_ready()),

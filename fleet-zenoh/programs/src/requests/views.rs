@@ -12,6 +12,7 @@ use fleet_site::protocol::{
 use fleet_site::retirement::Roster;
 use fleet_site::tasks::Context as _;
 use fleet_zenoh::Turn;
+use fleet_zenoh::site::shared::disk::DiskTrouble;
 
 use super::checks;
 use super::context::{Context, leads, robot_ids, today};
@@ -136,6 +137,11 @@ pub(super) fn status(context: &Context, question: &GetStatus, health: &Board) ->
             checks::add_to_robot(&mut robot.state.waits, &robot.robot, health);
         }
         checks::add_words(&mut robot.state.waits, &robot.robot, health);
+    }
+    status.disks = health.sick_disks();
+    // Its own report can be a second old.
+    if let Some(DiskTrouble::Fails(why) | DiskTrouble::Slow(why)) = context.disk_trouble() {
+        status.disks.insert(status.orchestrator.clone(), why);
     }
     status.fleet = context.me.fleet.to_string();
     status.health = question.health.then(|| health.answer(|_, _| true));

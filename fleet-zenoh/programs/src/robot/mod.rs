@@ -126,6 +126,7 @@ fn take_part<B: Body>(
         .map(PoseLog::open)
         .transpose()?;
     let mut monitoring = Monitoring::start(settings, Program::Robot, Some(id.node()), joiner.tls())?;
+    monitoring.watch_disk(joiner.disk())?;
     let Some(mut body) = open()? else {
         return Ok(());
     };

@@ -120,11 +120,12 @@ impl Teller {
                 "orders to go on",
                 format!("{me} may move again, as people ordered"),
             ),
-            Event::Witnesses(_) | Event::MajorityLost(_) | Event::LinkTooNarrow => about_witnesses(event)
-                .and_then(|(needs_person, text)| {
+            Event::Witnesses(_) | Event::MajorityLost(_) | Event::LeftBehind(_) | Event::LinkTooNarrow => {
+                about_witnesses(event).and_then(|(needs_person, text)| {
                     let level = if needs_person { Level::ERROR } else { Level::INFO };
                     line(level, "news of the witnesses", format!("{me}: {text}"))
-                }),
+                })
+            }
             Event::RobotJoined(_) | Event::RobotLost(_) | Event::Drained(_) => self.about_robot(event, turn),
             // All orchestrators hear of tasks: it is enough if one says so.
             _ if turn.leads() => self.about_task(event),

@@ -8,6 +8,7 @@ use std::time::Duration;
 use clap::{Args, ValueEnum};
 use fleet_core::health::{Effect, Monitor, Rule, Threshold};
 use fleet_core::{Abilities, Ability};
+use fleet_zenoh::site::shared::disk::SLOW;
 use serde::{Deserialize, Serialize};
 
 use super::{Settings, span};
@@ -29,6 +30,8 @@ pub(crate) const LOAD: &str = "load";
 /// A body behind a socket reports the first two of those, and these: whether it answers, and whether it can take tasks.
 pub(crate) const BODY_LINK: &str = "body-link";
 pub(crate) const AVAILABILITY: &str = "availability";
+/// The check of the writes to the journal.
+pub(crate) const DISK_SYNC: &str = "disk-sync";
 /// The check that warns while a webhook does not deliver.
 pub(crate) const WEBHOOK: &str = "webhook";
 
@@ -137,6 +140,7 @@ fn built_in() -> BTreeMap<&'static str, CheckTable> {
         recover_after: Some(0.0),
         ..CheckTable::default()
     };
+    let [slow, sound] = SLOW.map(|time| 1e3 * time.as_secs_f64());
     let loses = Some(Ability::new("gpu").into_iter().collect());
     BTreeMap::from([
         ("cpu", sustained(high("%", 80.0, None, 10.0))),
@@ -152,6 +156,7 @@ fn built_in() -> BTreeMap<&'static str, CheckTable> {
             },
         ),
         ("disk", with(Effect::Drain, low("MB free", 500.0, 4.0, 4.0))),
+        (DISK_SYNC, high("ms for a sync", slow, None, slow - sound)),
         ("journal", high("% of the room for tasks", 90.0, Some(99.0), 2.0)),
         ("network", high("ms round trip", 250.0, None, 50.0)),
         ("battery", low("%", 20.0, 5.0, 2.0)),

@@ -23,7 +23,9 @@ pub(crate) use fleet_site::settings::{Strategy, span};
 use fleet_zenoh::FleetId;
 use fleet_zenoh::site::shared::session;
 pub(crate) use fleet_zenoh::site::shared::session::warn_of_missing_address;
-pub(crate) use health::{AVAILABILITY, BATTERY_READING, BODY_LINK, LOAD, NAVIGATION, POSE, VEHICLE, WEBHOOK};
+pub(crate) use health::{
+    AVAILABILITY, BATTERY_READING, BODY_LINK, DISK_SYNC, LOAD, NAVIGATION, POSE, VEHICLE, WEBHOOK,
+};
 pub use health::{HealthTable, MonitorArgs};
 pub(crate) use health::{Source, Tier};
 pub(crate) use reports::{ReportSettings, ReportsTable};

@@ -136,7 +136,9 @@ impl RobotMap {
 
     /// Takes over the map of the orchestrators, and keeps it for the next start.
     pub(super) fn adopt(&self, map: Option<SiteMap>) -> Result<(), Wrong> {
-        if let Err(error) = fs::write(&self.0.kept, map.as_ref().map(SiteMap::pack).unwrap_or_default()) {
+        if let Err(error) =
+            fleet_files::durable::replace(&self.0.kept, map.as_ref().map(SiteMap::pack).unwrap_or_default())
+        {
             warn!("data: {}: {error}", self.0.kept.display());
         }
         self.set(map)

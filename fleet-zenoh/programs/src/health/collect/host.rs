@@ -40,10 +40,11 @@ pub(super) fn certificate(mut tls: Tls) -> impl FnMut() -> Vec<Status> {
         {
             (tls, loaded) = (renewed, modified);
         }
-        vec![Status::measured(
-            "certificate",
-            tls.expires().since(utc()).as_secs_f64() / DAY,
-        )]
+        let mut status = Status::measured("certificate", tls.expires().since(utc()).as_secs_f64() / DAY);
+        if let Some(why) = tls.why_invalid(utc()) {
+            (status.level, status.message) = (fleet_core::health::Level::Error, why);
+        }
+        vec![status]
     }
 }
 

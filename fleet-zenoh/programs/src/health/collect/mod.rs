@@ -7,6 +7,7 @@ mod gpu;
 mod host;
 mod node;
 mod readings;
+mod syncs;
 mod sysfs;
 
 use std::path::PathBuf;
@@ -16,6 +17,7 @@ use std::time::Duration;
 use fleet_core::health::Status;
 use fleet_zenoh::Tls;
 use fleet_zenoh::audit::Audit;
+use fleet_zenoh::site::shared::disk::DiskWatch;
 use tracing::info;
 
 use super::threads::Threads;
@@ -74,6 +76,10 @@ pub(super) fn start_node(
     poll(threads, &state.checks.clone(), "node", || {
         Some(node::collector(state, audit))
     })
+}
+
+pub(super) fn start_disk(threads: &mut Threads, checks: &Checks, disk: DiskWatch) -> Result<(), String> {
+    poll(threads, checks, "syncs", || Some(syncs::collector(disk)))
 }
 
 /// Says which of the checks `names` get no readings, so that nobody takes their silence for health.

@@ -1,7 +1,10 @@
 //! Health and metrics.
 
 mod crowds;
+#[cfg(target_os = "linux")]
+mod disks;
 mod faults;
+mod incidents;
 #[cfg(target_os = "linux")]
 mod jetson;
 mod metrics;
