@@ -41,15 +41,18 @@ class Fleet:
         self.metrics = {name: f"127.0.0.1:{free_port()}" for name in self.links}
         self.robots = [f"robot-{k}" for k in range(1, robots + 1)]
         self.processes: dict[str, subprocess.Popen[bytes]] = {}
+        self.environment: dict[str, str] = {}
+        self.places: dict[str, str] = {}
         settings = f"orchestrators = {list(self.links)}\nlink.connect = {list(self.links.values())}\n"
-        (folder / "fleet.toml").write_text(f"{settings}robot.speed = 100.0\nrobot.capacity = [1.0]\n{more}", encoding="utf-8")
+        speed = "" if "robot.speed" in more else "robot.speed = 100.0\n"
+        (folder / "fleet.toml").write_text(f"{settings}{speed}robot.capacity = [1.0]\n{more}", encoding="utf-8")
 
     def __enter__(self) -> "Fleet":
         try:
             for name in self.links:
                 self.start(name)
             for name in self.robots:
-                self._run(name, "robot", "--log", f"{name}.jsonl")
+                self.start_robot(name)
             until("all robots have joined", lambda: len(self.get("o1", "robots")["robots"]) == len(self.robots))
         except BaseException:
             self.__exit__()
@@ -64,6 +67,37 @@ class Fleet:
         """Starts an orchestrator."""
         addresses = ["--http", self.urls[name].removeprefix("http://"), "--metrics", self.metrics[name]]
         self._run(name, "orchestrator", "--listen", self.links[name], *addresses)
+
+    def start_robot(self, name: str) -> None:
+        """Starts a robot."""
+        self._run(name, "robot", "--log", f"{name}.jsonl", "--at", self.places.get(name, "0,0"))
+
+    def ctl(self, *arguments: str, given: object = None, check: bool = True) -> subprocess.CompletedProcess[str]:
+        """Runs `fleetctl`, with `given` as JSON on its standard input."""
+        command = [str(PROGRAMS / "fleetctl"), "--config", "fleet.toml", "--timeout", "60", *arguments]
+        text, variables = "" if given is None else json.dumps(given), self.variables("fleetctl")
+        done = subprocess.run(command, cwd=self.folder, env=variables, input=text, capture_output=True, text=True, check=False)
+        assert not check or done.returncode == 0, f"fleetctl {arguments[0]}: {done.stdout[-500:]}{done.stderr[-500:]}"
+        return done
+
+    def variables(self, name: str) -> dict[str, str]:
+        """The environment of a program. `{name}` in a value stands for its name."""
+        return os.environ | {key: value.format(name=name) for key, value in self.environment.items()}
+
+    def metric(self, name: str, series: str) -> float:
+        """The sum of the series of an orchestrator that match a regular expression."""
+        with urlopen(f"http://{self.metrics[name]}/metrics", timeout=20) as answer:
+            return sum(map(float, re.findall(rf"^fleet_{series}.* (\S+)$", answer.read().decode(), re.MULTILINE)))
+
+    def megabytes(self, name: str, key: str) -> float:
+        """A figure of the memory of a program, such as `VmRSS`."""
+        status = Path(f"/proc/{self.processes[name].pid}/status").read_text(encoding="utf-8")
+        return int(re.findall(rf"{key}:\s*(\d+)", status)[0]) * 1024 / 1e6
+
+    def disk(self, pattern: str) -> float:
+        """The megabytes of the files and folders of the data folder that match."""
+        paths = [file for path in (self.folder / "fleet-data").glob(pattern) for file in [path, *path.rglob("*")]]
+        return sum(path.stat().st_size for path in paths if path.is_file()) / 1e6
 
     def leader(self) -> str | None:
         """Who leads, by the metrics. A leader with a backlog of orders leaves the answer to `status` to the others."""
@@ -88,5 +122,5 @@ class Fleet:
         command = [str(PROGRAMS / program), "--config", "fleet.toml", "--id", name, *arguments]
         with (self.folder / f"{name}.log").open("ab") as log:
             self.processes[name] = subprocess.Popen(
-                command, cwd=self.folder, stdin=subprocess.DEVNULL, stdout=log, stderr=log
+                command, cwd=self.folder, env=self.variables(name), stdin=subprocess.DEVNULL, stdout=log, stderr=log
             )
