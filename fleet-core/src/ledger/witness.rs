@@ -350,7 +350,9 @@ impl Witness {
         // A witness without memory cannot know who was left behind. Its answer counts if nobody is left who may know.
         let vouches =
             |node| is_recent(node, self.peers.vouched(node)) || (self.rules.is_new(node) && answers(node));
-        self.standing = match panel.is_majority(vouches) || panel.all().iter().copied().all(answers) {
+        let is_heard = |node: &NodeId| answers(*node) || self.peers.is_left_behind(*node);
+        let all_answer = panel.is_majority(answers) && panel.all().iter().all(is_heard);
+        self.standing = match panel.is_majority(vouches) || all_answer {
             true => Standing::Current,
             false => Standing::Doubtful,
         };

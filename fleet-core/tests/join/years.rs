@@ -243,8 +243,11 @@ fn a_witness_drops_nothing_until_a_majority_with_memory_is_there() {
 
 #[test]
 fn a_witness_that_returns_with_an_empty_folder_or_beside_a_new_one_is_restored() {
-    for replaced in [2, 1] {
+    for (replaced, night) in [(2, false), (1, false), (1, true)] {
         let mut works = Works::without(3, 2);
+        if night {
+            works.night(DAY);
+        }
         works.replace(replaced);
         works.site.run(20.0);
         if replaced != 2 {
