@@ -24,7 +24,12 @@ fn of_tasks(seed: u64) -> Astray {
 #[test]
 fn the_promises_hold_while_witnesses_are_replaced() {
     let mut coverage = Coverage::default();
-    for seed in 0..12 {
+    let is_covered = |coverage: &Coverage| COVERED_SUCCESSION.iter().all(|name| coverage.of(name) > 0);
+    for seed in 0..60 {
+        // One storm in ten chooses a former witness again.
+        if seed >= 12 && is_covered(&coverage) {
+            break;
+        }
         let halts = HaltStorm::draw(seed, scale(seed)).replacing_witnesses();
         let floor = FloorStorm::draw(seed, scale(seed)).replacing_witnesses();
         for (kind, storm) in [&of_tasks(seed) as &dyn Case, &halts, &floor]
@@ -36,10 +41,7 @@ fn the_promises_hold_while_witnesses_are_replaced() {
             coverage.add(&verdict.coverage);
         }
     }
-    assert!(
-        COVERED_SUCCESSION.iter().all(|name| coverage.of(name) > 0),
-        "{coverage:?}"
-    );
+    assert!(is_covered(&coverage), "{coverage:?}");
 }
 
 #[test]
