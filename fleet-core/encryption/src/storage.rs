@@ -61,7 +61,7 @@ impl<S: Storage> Encrypted<S> {
         write: fn(&mut S, &[u8]) -> Result<(), S::Error>,
     ) -> Result<(), StorageError<S::Error>> {
         self.encryptor = None;
-        let bytes = encryptor.encrypt(content);
+        let bytes = encryptor.encrypt_or_pass(content);
         // The journal counts only its own bytes, and a longer file would not open again.
         if encryptor.written() > MAX_BYTES {
             return Err(StorageError::NeedsCompaction);

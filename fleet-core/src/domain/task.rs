@@ -262,7 +262,8 @@ impl Task {
     ///
     /// # Errors
     /// Names the first field that is empty, not finite, out of range, too large, contradictory or repeated.
-    pub fn new(spec: TaskSpec) -> Result<Self, Invalid> {
+    pub fn new(mut spec: TaskSpec) -> Result<Self, Invalid> {
+        spec.stops.shrink_to_fit();
         check_stops(&spec.stops)?;
         check_window(&spec)?;
         at_most("needs", spec.needs.len(), limits::ABILITIES)?;

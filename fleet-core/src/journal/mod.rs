@@ -124,8 +124,7 @@ impl<S: Storage> Journal<S> {
     /// # Errors
     /// If the bytes are no journal, are damaged or come from a newer release, or if the storage fails.
     pub fn open(mut storage: S) -> Result<(Self, Recovered), OpenError<S::Error>> {
-        let bytes = storage.read().map_err(OpenError::Storage)?;
-        let content = content::read(&bytes)?;
+        let content = content::read(&storage.read().map_err(OpenError::Storage)?)?;
         let boot = content.boot.checked_add(1).ok_or(OpenError::WornOut)?;
         let mut image = Image::new();
         content.entries.iter().for_each(|entry| image.push(entry));

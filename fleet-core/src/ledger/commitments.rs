@@ -3,15 +3,18 @@
 //! A robot works at a stop only when a majority has stored its commitment. Each majority that could grant the task to
 //! another robot has a witness of that majority, which refuses if the commitment [bars](Commitment::bars) others.
 
+use alloc::boxed::Box;
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;
+use core::borrow::Borrow;
+use core::cmp::Ordering;
 use core::time::Duration;
 
 use super::commitment::{Commitment, Key};
 use super::uptime::{Dates, UptimeMark};
 use super::{Entry, Witness, sizes};
 use crate::ids::{NodeId, RobotId, TaskId};
-use crate::sorted::{Sort, SortedMap};
+use crate::sorted::{Sort, SortedMap, SortedSet};
 use crate::time::{Time, UtcTime};
 
 /// A commitment that is not over, and what this witness has seen of it since its start.
@@ -31,11 +34,33 @@ pub(crate) struct Open {
     pub(crate) stranded: u32,
 }
 
+/// A commitment that is over, in the order of its key. There are days of them, so the set has neither keys nor spare room for whole ones.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+struct Over(Box<Commitment>);
+
+impl Borrow<Key> for Over {
+    fn borrow(&self) -> &Key {
+        &self.0.key
+    }
+}
+
+impl Ord for Over {
+    fn cmp(&self, other: &Self) -> Ordering {
+        self.0.key.cmp(&other.0.key)
+    }
+}
+
+impl PartialOrd for Over {
+    fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
+        Some(self.cmp(other))
+    }
+}
+
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(crate) struct Commitments {
     open: SortedMap<Key, Open>,
     /// Those that are over. They are kept, so that a late copy does not bring them back.
-    over: SortedMap<Key, Commitment>,
+    over: SortedSet<Over>,
     /// The same, each with the [uptime](super::uptime) from which it is kept.
     leaving: VecDeque<(Time, Key)>,
     /// The witnesses that ask for their memory: under which restart count, and since when.
@@ -51,26 +76,34 @@ impl Open {
 }
 
 impl Commitments {
-    pub(crate) fn replay(entries: &[Entry]) -> Self {
+    /// Takes the commitments out of the journal's `entries` while `read` reads these, so that none is in memory twice.
+    pub(crate) fn replay<T>(
+        entries: Vec<Entry>,
+        read: impl FnOnce(&mut dyn Iterator<Item = Entry>) -> T,
+    ) -> (Self, T) {
         let (mut commitments, mut dates) = (Commitments::default(), Dates::new());
-        for entry in entries {
-            match entry {
-                Entry::Commitment(commitment) => {
-                    if let Some(joined) = commitments.join(commitment, Time::ZERO, Time::ZERO) {
-                        dates.note(joined.key);
-                    }
+        let result = read(&mut entries.into_iter().inspect(|entry| match entry {
+            Entry::Commitment(commitment) => {
+                if let Some(joined) = commitments.join(commitment, Time::ZERO, Time::ZERO) {
+                    dates.note(joined.key);
                 }
-                Entry::Uptime(mark) => dates.mark(*mark),
-                _ => {}
             }
-        }
-        let over = dates
-            .dated()
-            .filter(|(key, ..)| commitments.over.contains_key(key));
+            Entry::Uptime(mark) => dates.mark(*mark),
+            _ => {}
+        }));
+        let over = dates.dated().filter(|(key, ..)| commitments.over.contains(key));
         let mut leaving: Vec<(Time, Key)> = over.map(|(key, at, _)| (at, key)).collect();
         leaving.order();
         commitments.leaving = leaving.into();
-        commitments
+        (commitments, result)
+    }
+
+    fn over_from(&self, key: Key) -> impl Iterator<Item = &Commitment> {
+        self.over.iter_from(&key).map(|over| &*over.0)
+    }
+
+    fn get_over(&self, key: Key) -> Option<&Commitment> {
+        self.over_from(key).next().filter(|over| over.key == key)
     }
 
     /// The entries of a new journal, dated by the clock of `witness`.
@@ -81,7 +114,7 @@ impl Commitments {
             .runs(self.leaving.iter().copied(), witness.mark_step());
         let over = runs.into_iter().flat_map(move |(keys, at)| {
             let mark = at.map(|uptime| Entry::Uptime(UptimeMark { uptime, agreed: None }));
-            let over = keys.into_iter().filter_map(|key| self.over.get(&key));
+            let over = keys.into_iter().filter_map(|key| self.get_over(key));
             over.map(entry).chain(mark)
         });
         over.chain(self.iter().map(entry))
@@ -89,7 +122,7 @@ impl Commitments {
 
     /// Those that are over, and then the others.
     pub(crate) fn all(&self) -> impl Iterator<Item = &Commitment> {
-        self.over.values().chain(self.iter())
+        self.over.iter().map(|over| &*over.0).chain(self.iter())
     }
 
     pub(crate) fn len(&self) -> usize {
@@ -102,7 +135,7 @@ impl Commitments {
 
     pub(crate) fn get(&self, key: Key) -> Option<&Commitment> {
         let open = self.open.get(&key).map(|open| &open.commitment);
-        open.or_else(|| self.over.get(&key))
+        open.or_else(|| self.get_over(key))
     }
 
     /// Those that are not over.
@@ -126,14 +159,14 @@ impl Commitments {
 
     /// Those of `task` that a person, or the end of the task, has released.
     pub(crate) fn released(&self, task: TaskId) -> impl Iterator<Item = &Commitment> {
-        let over = self.over.range(first_key(task)..).map(|(_, over)| over);
+        let over = self.over_from(first_key(task));
         let over = over.take_while(move |over| over.task() == Some(task));
         self.of_task(task).chain(over).filter(|one| one.is_released)
     }
 
     /// Those whose load a person has taken off `robot`.
     pub(crate) fn cleared(&self, robot: RobotId) -> impl Iterator<Item = &Commitment> {
-        let all = self.iter().chain(self.over.values());
+        let all = self.iter().chain(self.over.iter().map(|over| &*over.0));
         all.filter(move |one| one.is_cleared && one.robot() == robot)
     }
 
@@ -158,9 +191,10 @@ impl Commitments {
         self.bytes = self.bytes + sizes::of_entry(&joined) - known.map_or(0, sizes::of_entry);
         if joined.is_over() {
             self.open.remove(&key);
-            if self.over.insert(key, joined.clone()).is_none() {
+            if !self.over.remove(&key) {
                 self.leaving.push_back((uptime, key));
             }
+            self.over.insert(Over(Box::new(joined.clone())));
             return Some(joined);
         }
         self.over.remove(&key);
@@ -203,10 +237,13 @@ impl Commitments {
         let due = self.leaving.iter().take_while(|(at, _)| *at + remember < uptime);
         let due: Vec<_> = self.leaving.drain(..due.count()).collect();
         for (_, key) in due {
-            if self.over.get(&key).is_some_and(&is_needed) {
-                self.leaving.push_back((uptime, key));
-            } else if let Some(over) = self.over.remove(&key) {
-                self.bytes -= sizes::of_entry(&over);
+            match self.get_over(key) {
+                Some(over) if is_needed(over) => self.leaving.push_back((uptime, key)),
+                Some(over) => {
+                    self.bytes -= sizes::of_entry(over);
+                    self.over.remove(&key);
+                }
+                None => {}
             }
         }
     }

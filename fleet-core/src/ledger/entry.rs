@@ -10,6 +10,7 @@ use crate::epoch::Epoch;
 use crate::ids::{NodeId, RobotId, TaskId};
 use crate::message::{Drain, Halt};
 use crate::record::{Order, TaskRecord, TaskState};
+use crate::sorted::SortedMap;
 
 /// The version of the encoding that this library writes, and the only one that it reads.
 const VERSION: u8 = 1;
@@ -127,6 +128,34 @@ impl Entry {
             Entry::Commitment(commitment) => commitment.robot() != me.robot(),
             _ => false,
         }
+    }
+
+    /// Decodes the journal of `me`. The versions of another robot's commitment, which are most of its bytes, become one.
+    pub(crate) fn decode_all<B: AsRef<[u8]>>(
+        journal: impl IntoIterator<Item = B>,
+        me: NodeId,
+    ) -> Result<Vec<Entry>, EntryError> {
+        let (mut entries, mut open) = (Vec::new(), SortedMap::new());
+        for bytes in journal {
+            let entry = Entry::decode(bytes.as_ref())?;
+            match &entry {
+                Entry::Commitment(later) if later.robot() != me.robot() => {
+                    let place = open.remove(&later.key).unwrap_or(entries.len());
+                    if !later.is_over() {
+                        open.insert(later.key, place);
+                    }
+                    if let Some(Entry::Commitment(earlier)) = entries.get_mut(place) {
+                        earlier.join(later);
+                        continue;
+                    }
+                }
+                // These date the entries before them, or make them void.
+                Entry::Uptime(_) | Entry::Dropped | Entry::Witnesses(_) => open.clear(),
+                _ => {}
+            }
+            entries.push(entry);
+        }
+        Ok(entries)
     }
 
     /// Takes out of the journal of `me` what it has dropped.

@@ -1,5 +1,6 @@
 //! All that a witness knows of all tasks.
 
+use alloc::boxed::Box;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
@@ -80,7 +81,8 @@ pub struct Known {
 /// All that a witness knows of tasks. Of a task that ended long ago, only the end is kept.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Ledger {
-    known: SortedMap<TaskId, Known>,
+    /// Boxed, because a third of the room in a map is spare.
+    known: SortedMap<TaskId, Box<Known>>,
     tombstones: SortedMap<TaskId, Tombstone>,
     /// Over the tasks that are not settled.
     sums: Sums,
@@ -100,12 +102,12 @@ pub struct Ledger {
 impl Ledger {
     /// Returns what is known of `task`; `None` if its content is not kept.
     pub fn get(&self, task: TaskId) -> Option<&Known> {
-        self.known.get(&task)
+        self.known.get(&task).map(|known| &**known)
     }
 
     /// Returns all tasks whose content is still kept, ordered by id, and what is known of them.
     pub fn iter(&self) -> impl Iterator<Item = (TaskId, &Known)> {
-        self.known.iter().map(|(task, known)| (*task, known))
+        self.known.iter().map(|(task, known)| (*task, &**known))
     }
 
     /// Returns how `task` stands, also if only its end is kept; `None` if the task is not known.
@@ -179,7 +181,7 @@ impl Ledger {
                 promise,
                 ended,
             };
-            ledger.known.insert(task, known);
+            ledger.known.insert(task, Box::new(known));
         });
     }
 

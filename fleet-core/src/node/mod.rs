@@ -279,11 +279,7 @@ impl Node {
         mut self,
         entries: impl IntoIterator<Item = B>,
     ) -> Result<Self, EntryError> {
-        let entries: Result<Vec<Entry>, EntryError> = entries
-            .into_iter()
-            .map(|entry| Entry::decode(entry.as_ref()))
-            .collect();
-        let mut entries = entries?;
+        let mut entries = Entry::decode_all(entries, self.id)?;
         self.note(|| Input::Memory(entries.iter().map(Entry::encode).collect()));
         // That it was started is no memory of what it has promised.
         let started = entries.extract_if(.., |entry| matches!(entry, Entry::Started(_)));

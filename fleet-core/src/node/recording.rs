@@ -161,6 +161,8 @@ impl Flavor for &mut Decisions {
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub(super) struct Recorder {
     untaken: Recording,
+    /// It keeps no inputs.
+    only_counts: bool,
     /// [`Node::set_map`] is `const` and cannot allocate, so its argument waits here for the next input.
     pub(super) map: Option<u64>,
 }
@@ -184,6 +186,15 @@ impl Node {
         Some(taken)
     }
 
+    /// Lets a node that does not record count its frames. Its [recordings](Self::take_recording) have only
+    /// [`traffic`](Recording::traffic), and cannot be replayed.
+    pub fn count_frames(&mut self) {
+        self.recorder.get_or_insert(Recorder {
+            only_counts: true,
+            ..Recorder::default()
+        });
+    }
+
     /// Every public method that changes a coordinator calls this first.
     pub(super) fn note<'a>(&mut self, input: impl FnOnce() -> Input<'a>) {
         let Some(recorder) = &mut self.recorder else {
@@ -193,6 +204,9 @@ impl Node {
             recorder.untaken.push(&Input::Map(hash));
         }
         recorder.untaken.push(&input());
+        if recorder.only_counts {
+            recorder.untaken.inputs.clear();
+        }
         if recorder.untaken.inputs.len() > MAX_UNTAKEN {
             self.recorder = None;
         }

@@ -44,6 +44,7 @@ pub(crate) struct Events {
     queue: Queue,
     /// Disconnects when the writer has ended.
     closed: Receiver<()>,
+    records: bool,
     last_tick: Instant,
 }
 
@@ -64,7 +65,9 @@ impl Events {
     /// Call this with the journal open: its lock keeps a second process out of the log.
     pub(crate) fn start(settings: &Settings, name: &str, map: Option<&SiteMap>) -> Result<Self, String> {
         let (mut queue, (writing, closed)) = (Queue::default(), channel());
-        if let Some(options) = settings.event_log(name)? {
+        let options = settings.event_log(name)?;
+        let records = options.as_ref().is_some_and(|log| log.keep_recordings.is_some());
+        if let Some(options) = options {
             let map = map.cloned().map_or(Map::None, Map::Site);
             let log = EventLog::create(
                 &options,
@@ -87,15 +90,22 @@ impl Events {
         Ok(Events {
             queue,
             closed,
+            records,
             last_tick: Instant::now(),
         })
     }
 
-    /// Creates the orchestrator's node. The log's message counts come from the node's recording too.
     pub(crate) fn coordinator(&self, config: Config, id: NodeId, boot: u32) -> Result<Node, Invalid> {
-        match self.queue.sender {
-            Some(_) => Node::recording_coordinator(config, id, boot),
-            None => Node::coordinator(config, id, boot),
+        match self.records {
+            true => Node::recording_coordinator(config, id, boot),
+            false => Node::coordinator(config, id, boot),
+        }
+    }
+
+    /// Lets the node count its messages for the log. Call this when it has its journal, of which it would make a copy.
+    pub(crate) fn watch(&self, node: &mut Node) {
+        if self.queue.sender.is_some() && !node.is_observer() {
+            node.count_frames();
         }
     }
 

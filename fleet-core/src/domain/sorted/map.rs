@@ -154,6 +154,14 @@ impl<K: Ord, V> SortedMap<K, V> {
         }
     }
 
+    /// The keys that are not below `key`.
+    pub(super) fn keys_from<Q: Ord + ?Sized>(&self, key: &Q) -> Keys<'_, K, V>
+    where
+        K: Borrow<Q>,
+    {
+        Keys(self.0.between(self.find(key).0, self.0.end()))
+    }
+
     /// The entries with keys in this range. A range that ends before its start is empty.
     pub(crate) fn range(&self, range: impl RangeBounds<K>) -> Iter<'_, K, V> {
         let behind = |key| match self.find(key) {

@@ -63,6 +63,14 @@ impl<T: Ord> SortedSet<T> {
         self.0.remove(item).is_some()
     }
 
+    /// The items that are not below `item`.
+    pub(crate) fn iter_from<Q: Ord + ?Sized>(&self, item: &Q) -> Keys<'_, T, ()>
+    where
+        T: Borrow<Q>,
+    {
+        self.0.keys_from(item)
+    }
+
     pub(crate) fn range(&self, range: impl RangeBounds<T>) -> impl DoubleEndedIterator<Item = &T> + Clone {
         self.0.range(range).map(|(item, ())| item)
     }

@@ -161,10 +161,11 @@ impl Coordinator {
         let facts = &mut self.facts;
         facts.services = Services::replay(&entries);
         self.timers.set(Time::ZERO, Timer::Services);
-        facts.commitments = ledger::Commitments::replay(&entries);
         self.timers.set(Time::ZERO, Timer::Commitments);
         let (me, boot) = (facts.witness.id(), facts.witness.boot());
-        facts.witness = Witness::recovered(me, boot, config.rules(), entries);
+        (facts.commitments, facts.witness) = ledger::Commitments::replay(entries, |entries| {
+            Witness::recovered(me, boot, config.rules(), entries)
+        });
         facts.witness.set_frame_limit(config.limits.frame);
         facts
             .witness

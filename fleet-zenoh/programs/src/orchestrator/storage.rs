@@ -82,6 +82,7 @@ pub(super) fn open(
         false => events.coordinator(settings.config.clone(), id, boot),
     };
     let mut node = node::restored(node, kept.entries, clock())?;
+    events.watch(&mut node);
     node.set_rights(session::rights(settings, tls));
     if let Some(succession) = settings.succession_rules()?.filter(|_| settings.is_observer) {
         node.manage_witnesses(succession.never_this_robot());
