@@ -1,7 +1,7 @@
 """Memory, disk and radio of a site with three orchestrators and traffic control, idle and at work.
 
 The robots drive at 1 m/s between drawn places of an open hall. The bytes are those of their TCP connections, as `ss` counts them,
-with 52 bytes of headers for each packet. The programs are those of `target/debug`. It needs Linux.
+with 52 bytes of headers for each packet. `FLEET_PROGRAMS` names the folder with the programs. It needs Linux.
 """
 
 import argparse

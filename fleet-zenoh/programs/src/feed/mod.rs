@@ -55,7 +55,7 @@ use webhook::Webhook;
 use writer::{PAGE, Writer, restore_topic, topic};
 
 /// A feed has up to this many bytes of entries in memory. Its file can be twice as long.
-const RECENT: usize = 2 << 20;
+const RECENT: usize = 1 << 20;
 /// Changes of tasks that wait for the writer. If there are more, it lists all tasks.
 const ROOM: usize = 8_192;
 

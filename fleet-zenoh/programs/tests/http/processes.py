@@ -11,7 +11,7 @@ from pathlib import Path
 from urllib.request import urlopen
 
 ROOT = Path(__file__).resolve().parents[4]
-PROGRAMS = Path(os.environ.get("CARGO_TARGET_DIR", ROOT / "target")) / "debug"
+PROGRAMS = Path(os.environ.get("FLEET_PROGRAMS", Path(os.environ.get("CARGO_TARGET_DIR", ROOT / "target")) / "debug")).resolve()
 DESCRIPTION = ROOT / "docs/src/openapi.json"
 
 sys.path.append(str(ROOT / ".ci"))
