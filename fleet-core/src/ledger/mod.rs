@@ -40,6 +40,7 @@
 //! was cancelled on one side of a split while it was finished on the other.
 
 pub(crate) mod absence;
+mod ages;
 pub(crate) mod change;
 mod claimant;
 pub(crate) mod commitment;
