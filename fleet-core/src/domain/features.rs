@@ -42,6 +42,8 @@ impl Features {
     pub(crate) const REQUESTS: Features = Features(1 << 15);
     /// A witness ignores those that were left behind, and drops its records if it was.
     pub(crate) const ABSENCES: Features = Features(1 << 16);
+    /// A robot tells a witness which slots of a resource it has claimed.
+    pub(crate) const SLOTS: Features = Features(1 << 17);
     /// Those of this build.
     pub(crate) const OWN: Features = Self::COMMITMENTS
         .and(Self::PRESENCE)
@@ -59,7 +61,8 @@ impl Features {
         .and(Self::HOLDUPS)
         .and(Self::PIECES)
         .and(Self::REQUESTS)
-        .and(Self::ABSENCES);
+        .and(Self::ABSENCES)
+        .and(Self::SLOTS);
 
     pub(crate) const fn and(self, other: Features) -> Features {
         Features(self.0 | other.0)

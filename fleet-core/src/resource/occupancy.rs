@@ -130,6 +130,16 @@ impl Occupancy {
         self.change(robot, bounds, |presence| presence.report(stamp, resources))
     }
 
+    pub(crate) fn narrow(
+        &mut self,
+        robot: NodeId,
+        stamp: Stamp,
+        claimed: &SortedMap<String, u64>,
+        bounds: Bounds<'_>,
+    ) -> Option<PresenceRecord> {
+        self.change(robot, bounds, |presence| presence.narrow(stamp, claimed))
+    }
+
     pub(crate) fn join(
         &mut self,
         robot: NodeId,
@@ -170,6 +180,10 @@ impl Occupancy {
 }
 
 impl Occupant<'_> {
+    pub(crate) const fn keeps_several_slots(&self) -> bool {
+        self.slots.count_ones() > 1
+    }
+
     /// A robot that is inside gets a lease whoever else stands there, or two of them would block each other for ever.
     /// It adds no body. To leave a charger it needs no lease.
     pub(super) fn may_leave(&self, resource: &Resource) -> bool {

@@ -29,6 +29,10 @@ pub(crate) enum PresenceMessage {
     AskVersion,
     /// The robot's restart count, and the version of the settings that has last changed its resources.
     Version(u32, u64),
+    /// A witness that keeps several slots of one resource for a robot asks for `Slots`.
+    AskSlots,
+    /// One bit for each slot that the robot has claimed since it was last outside of the resource.
+    Slots(Stamp, SortedMap<String, u64>),
 }
 
 /// Orders what one robot has said: its restart count, then its own clock.
@@ -153,6 +157,15 @@ impl Presence {
         }
     }
 
+    /// Drops the slots of earlier visits. A mark that is as late as `stamp` may have a slot that the robot claimed since.
+    pub(super) fn narrow(&mut self, stamp: Stamp, claimed: &SortedMap<String, u64>) {
+        for (name, slots) in claimed {
+            if let Some(mark) = self.marks.get_mut(name).filter(|mark| mark.stamp < stamp) {
+                mark.slots &= slots;
+            }
+        }
+    }
+
     /// The robot is not in this resource, whatever it has said so far.
     pub(super) fn free(&mut self, name: &str) {
         if let Some(mark) = self.marks.get_mut(name) {
@@ -227,6 +240,16 @@ mod tests {
         assert_eq!(joined(&granted(5), &reported(6, Some(false))), Some(0b10));
         assert_eq!(joined(&granted(5), &reported(6, None)), None);
         assert_eq!(joined(&reported(5, Some(true)), &reported(6, Some(false))), None);
+    }
+
+    #[test]
+    fn only_a_later_word_of_the_robot_drops_a_slot() {
+        let claimed = [("bay".into(), 0b100)].into_iter().collect();
+        for (second, kept) in [(4, Some(0b10)), (5, Some(0b10)), (6, None)] {
+            let mut presence = granted(5);
+            presence.narrow(at(second), &claimed);
+            assert_eq!(joined(&presence, &presence), kept);
+        }
     }
 
     #[test]

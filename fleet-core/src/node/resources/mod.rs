@@ -3,6 +3,7 @@
 mod calls;
 mod changes;
 mod claim;
+mod claimed_slots;
 mod occupants;
 mod passage;
 mod reporter;
@@ -178,6 +179,9 @@ impl Parts<'_> {
                 resources
                     .reporter
                     .receive_question(stamp, robot.boot(), requests, cx.now.time);
+            }
+            (PresenceMessage::AskSlots, Some(_), _) if cx.config.is_witness(from) => {
+                resources.reporter.slot_askers.insert(from);
             }
             (message, _, Some(coordinator)) => {
                 let boot = coordinator.witness().boot();

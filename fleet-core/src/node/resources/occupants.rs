@@ -31,6 +31,7 @@ pub(super) struct Occupants {
     contacts: SortedMap<NodeId, Contact>,
     learners: SortedMap<NodeId, Learner>,
     next_question: Time,
+    next_slot_question: Time,
 }
 
 /// How a robot answers.
@@ -138,6 +139,12 @@ impl Occupants {
     pub(super) fn handle(&mut self, from: NodeId, message: PresenceMessage, boot: u32, cx: &mut Context<'_>) {
         match message {
             PresenceMessage::Report(stamp, position) => self.receive(from, stamp, &position, cx),
+            PresenceMessage::Slots(stamp, claimed) => {
+                store(
+                    self.occupancy.narrow(from, stamp, &claimed, bounds(cx.config)),
+                    cx,
+                );
+            }
             _ if !cx.config.is_witness(from) => {}
             PresenceMessage::Copy(robot, copy) => {
                 store(self.occupancy.join(robot, &copy, bounds(cx.config)), cx);
@@ -153,7 +160,10 @@ impl Occupants {
                     learner.lacks.remove(&robot);
                 }
             }
-            PresenceMessage::Ask(_) | PresenceMessage::AskVersion | PresenceMessage::Version(..) => {}
+            PresenceMessage::Ask(_)
+            | PresenceMessage::AskSlots
+            | PresenceMessage::AskVersion
+            | PresenceMessage::Version(..) => {}
         }
     }
 
@@ -222,7 +232,23 @@ impl Occupants {
         names
     }
 
-    /// Looks after the bodies that have no lease.
+    /// Asks the robots that keep several slots of a resource which of them they have claimed.
+    fn ask_for_slots(&mut self, coordinator: &Coordinator, register: &Register, cx: &mut Context<'_>) {
+        if cx.now.time < self.next_slot_question {
+            return;
+        }
+        let crowding = self.occupancy.occupants().filter(Occupant::keeps_several_slots);
+        for robot in crowding.map(|it| it.robot) {
+            let member = coordinator.member(robot.robot());
+            let features = member.and_then(|member| register.features(robot, member.boot()));
+            if features.is_none_or(|features| features.has(Features::SLOTS)) {
+                send_presence(robot, &PresenceMessage::AskSlots, cx);
+                self.next_slot_question = cx.now.time + cx.config.heartbeat;
+            }
+        }
+    }
+
+    /// Looks after the bodies that have no lease, or too many slots.
     pub(super) fn step(
         &mut self,
         table: &Table,
@@ -230,6 +256,7 @@ impl Occupants {
         register: &Register,
         cx: &mut Context<'_>,
     ) {
+        self.ask_for_slots(coordinator, register, cx);
         let (now, config, me) = (cx.now.time, cx.config, coordinator.witness().id());
         let is_lapsed = |it: &Occupant<'_>| !table.has_leased(it.robot, it.resource, now);
         let lapsed: SortedSet<_> = self

@@ -1,13 +1,15 @@
 //! A robot tells the witnesses which resources its body stands in, and which it may enter.
 
 use super::claim::Claim;
+use super::claimed_slots::ClaimedSlots;
 use super::requests::Requests;
 use super::send::send_presence;
 use crate::context::Context;
+use crate::ids::NodeId;
 use crate::node::robot::RobotRole;
 use crate::place::Place;
 use crate::resource::{self, Position, PresenceMessage, Purpose, Stall, Stamp};
-use crate::sorted::SortedMap;
+use crate::sorted::{SortedMap, SortedSet};
 use crate::time::Time;
 
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
@@ -22,6 +24,9 @@ pub(super) struct Reporter {
     pub(super) lacks_path: bool,
     /// Where a drive out of a resource has failed, until the body is elsewhere.
     pub(super) failed_at: Option<Place>,
+    /// The witnesses that wait to hear of the `claimed` slots.
+    pub(super) slot_askers: SortedSet<NodeId>,
+    claimed: ClaimedSlots,
     told: Position,
     told_at: Time,
     /// No question is answered before this time.
@@ -55,6 +60,18 @@ impl Reporter {
         cx: &mut Context<'_>,
     ) {
         let (now, here) = (cx.now.time, robot.state().pose().place);
+        let stamp = Stamp {
+            boot: requests.boot(robot.boot()),
+            at: now,
+        };
+        requests.own_slots().for_each(|slot| self.claimed.add(slot));
+        for witness in core::mem::take(&mut self.slot_askers).iter().filter(|_| may_send) {
+            send_presence(
+                *witness,
+                &PresenceMessage::Slots(stamp, self.claimed.by_resource()),
+                cx,
+            );
+        }
         self.failed_at.take_if(|place| !resource::is_near(*place, here));
         // The leader serves a robot that is inside a resource out of turn, but only by a report from the time of its request.
         let waits_since = requests.get(&Purpose::Way).and_then(Claim::waits_since);
@@ -65,13 +82,15 @@ impl Reporter {
             return;
         }
         let position = self.position(robot, requests, cx);
+        if let Some(near) = &position.resources {
+            self.claimed.keep_only(near, &cx.config.resources);
+        }
         if position == self.told && !is_due {
             return;
         }
         self.next = (position != Position::default()).then(|| now + cx.config.heartbeat);
         (self.told, self.told_at, self.quiet_until) = (position.clone(), now, now + cx.config.retry);
-        let boot = requests.boot(robot.boot());
-        let report = PresenceMessage::Report(Stamp { boot, at: now }, position);
+        let report = PresenceMessage::Report(stamp, position);
         for witness in cx.config.quorum().all().iter().filter(|_| may_send) {
             send_presence(*witness, &report, cx);
         }

@@ -9,7 +9,7 @@ use crate::config::Config;
 use crate::context::Context;
 use crate::ids::NodeId;
 use crate::output::{Event, Outbox};
-use crate::resource::{Answer, Change, Message, Need, Purpose, Ticket};
+use crate::resource::{Answer, Change, Message, Need, Purpose, Slot, Ticket};
 use crate::sorted::SortedMap;
 use crate::task::Priority;
 use crate::time::Time;
@@ -64,17 +64,20 @@ impl Requests {
         boot.max(self.least_boot)
     }
 
-    /// The resources that the node's own robot may enter.
-    pub(super) fn within_reach(&self, now: Time) -> impl Iterator<Item = &String> {
+    /// The slots that the node claims or holds for its own robot.
+    pub(super) fn own_slots(&self) -> impl Iterator<Item = &Slot> {
         let own = self
             .claims
             .iter()
             .filter(|(purpose, _)| watched(purpose).is_none());
-        let slots = own
-            .filter_map(|(_, claim)| claim.claimed())
-            .flat_map(|grant| &grant.slots);
+        own.filter_map(|(_, claim)| claim.claimed())
+            .flat_map(|grant| &grant.slots)
+    }
+
+    /// The resources that the node's own robot may enter.
+    pub(super) fn within_reach(&self, now: Time) -> impl Iterator<Item = &String> {
         let braking = self.braking.iter().filter(move |(_, until)| now < **until);
-        slots
+        self.own_slots()
             .map(|slot| &slot.resource)
             .chain(braking.map(|(name, _)| name))
     }
