@@ -3,6 +3,7 @@
 mod alerts;
 mod answers;
 mod application;
+mod auctions;
 mod audit;
 mod change;
 mod charge;
@@ -48,6 +49,7 @@ use crate::feed::Feed;
 use crate::health::Board;
 use crate::site::Site;
 use crate::{Wrong, node};
+use auctions::Auctions;
 pub use audit::Scribe;
 use audit::reply;
 pub use context::Identity;
@@ -55,7 +57,6 @@ use context::{Context, busy, parse, read};
 use estimate::OpenEstimates;
 use news::Publishers;
 use open::{LOOK, OpenQueries};
-use views::Auctions;
 
 /// Events that wait to be told.
 const ROOM: usize = 8_192;

@@ -1,10 +1,7 @@
 //! The answers to `list`, `status` and `explain`.
 
-use std::collections::BTreeMap;
-
 use fleet_core::ledger::TaskRecord;
-use fleet_core::output::Awarded;
-use fleet_core::{Condition, Decline, Event, Holdup, OwnTerm, RobotId, TaskId, UtcTime, Waiting};
+use fleet_core::{Condition, TaskId, UtcTime, Waiting};
 use fleet_site::protocol::{
     Award, Declined, Explain, Explanation, GetStatus, List, Moment, Status, StopResult, StrandedLoad, TASKS,
     TaskPage, TaskState, to_json,
@@ -14,50 +11,12 @@ use fleet_site::tasks::Context as _;
 use fleet_zenoh::Turn;
 use fleet_zenoh::site::shared::disk::DiskTrouble;
 
+use super::auctions::{Auction, Auctions};
 use super::checks;
 use super::context::{Context, leads, robot_ids, today};
 use crate::ask::Refusal;
 use crate::health::Board;
 use crate::{Wrong, links, names, restore, say};
-
-/// Auctions that are remembered, to explain them.
-const AUCTIONS: usize = 10_000;
-
-/// How tasks came to their robots, or did not.
-#[derive(Default)]
-pub(super) struct Auctions(BTreeMap<TaskId, Auction>);
-
-#[derive(Default)]
-struct Auction {
-    award: Option<Awarded>,
-    holdups: Vec<(RobotId, Holdup)>,
-    prices: Vec<(RobotId, OwnTerm)>,
-    declined: Vec<(RobotId, Decline)>,
-}
-
-impl Auctions {
-    pub(super) fn note(&mut self, event: &Event) {
-        match event {
-            Event::Awarded(award) => {
-                *self.entry(award.task) = Auction {
-                    award: Some((**award).clone()),
-                    ..Auction::default()
-                };
-            }
-            Event::Holdups { task, robots } => self.entry(*task).holdups.clone_from(robots),
-            Event::OwnPrices { task, robots, .. } => self.entry(*task).prices.clone_from(robots),
-            Event::Unsold { task, declined, .. } => self.entry(*task).declined.clone_from(declined),
-            _ => {}
-        }
-    }
-
-    fn entry(&mut self, task: TaskId) -> &mut Auction {
-        if self.0.len() >= AUCTIONS && !self.0.contains_key(&task) {
-            self.0.pop_first();
-        }
-        self.0.entry(task).or_default()
-    }
-}
 
 /// Tasks by id, a page at a time.
 pub(super) fn list(context: &Context, question: List, health: &Board) -> Result<TaskPage, Refusal> {
@@ -178,7 +137,7 @@ pub(super) fn explain(
         holdups,
         prices,
         declined,
-    }) = auctions.0.get(&task)
+    }) = auctions.get(task)
     {
         answer.award = award
             .as_ref()
