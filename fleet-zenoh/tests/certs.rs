@@ -91,6 +91,20 @@ fn a_certificate_is_superseded_then_revoked_and_its_successor_goes_on() {
 }
 
 #[test]
+fn issuing_again_after_the_end_keeps_the_name_that_the_fleet_knows_unless_it_is_revoked() {
+    let mut fleet = Fleet::new("blue");
+    let known = fleet.issue(Role::Robot, ROBOT).identity;
+    let (request, folder) = (Request::new(Role::Robot, ROBOT), &fleet.folder);
+    let later = now() + 400 * DAY;
+    let again = fleet.authority.issue(&request, later, &folder.path("again"));
+    assert_eq!(again.unwrap().identity, known);
+
+    fleet.authority.revoke(&known.to_string(), later).unwrap();
+    let anew = fleet.authority.issue(&request, later, &folder.path("anew"));
+    assert_eq!(anew.unwrap().identity.serial(), known.serial() + 1);
+}
+
+#[test]
 fn what_is_wrong_with_a_request_is_said() {
     let mut fleet = Fleet::new("blue");
     fleet.issue(Role::Robot, ROBOT);

@@ -182,12 +182,14 @@ impl Authority {
         into: &Path,
     ) -> Result<Issued, CertsError> {
         let latest = self.index.latest(of.role(), of.id(), now).cloned();
-        let latest = latest.ok_or_else(|| CertsError::Unknown(of.to_string()))?;
+        let latest = latest.ok_or_else(|| CertsError::Unknown(holder_name(of)))?;
         self.give(latest.identity, latest.hosts, validity, now, into)
     }
 
     /// Issues a certificate to a new holder, and writes the holder's four files to the folder `into`. A missing folder
     /// is created. Other nodes accept the holder only when they have read the new `access.json`.
+    ///
+    /// A holder whose certificate has only expired keeps its common name, as after [`renew`](Self::renew).
     ///
     /// # Errors
     /// If a field of the request is not valid, the id is taken, or `into` already has a certificate.
@@ -196,6 +198,8 @@ impl Authority {
         if let Some(holder) = self.index.holder(&request.id, now) {
             return Err(CertsError::Taken(holder.identity.clone()));
         }
+        let expired = self.index.latest(request.role, &request.id, now);
+        let identity = expired.map_or(identity, |expired| expired.identity.clone());
         self.give(identity, request.hosts.clone(), request.validity, now, into)
     }
 
@@ -214,7 +218,7 @@ impl Authority {
     ) -> Result<Issued, CertsError> {
         let latest = self.index.latest(of.role(), of.id(), now);
         let hosts = latest
-            .ok_or_else(|| CertsError::Unknown(of.to_string()))?
+            .ok_or_else(|| CertsError::Unknown(holder_name(of)))?
             .hosts
             .clone();
         let identity = Identity::new(of.role(), of.id(), self.index.next_serial()?)?;
@@ -232,7 +236,7 @@ impl Authority {
     pub fn revoke(&mut self, name: &str, now: UtcTime) -> Result<Vec<Identity>, CertsError> {
         let is_meant = |issued: &Issued| {
             let identity = &issued.identity;
-            name == identity.to_string() || name == format!("{}.{}", identity.role(), identity.id())
+            name == identity.to_string() || name == holder_name(identity)
         };
         let before = self.index.clone();
         let mut revoked = Vec::new();
@@ -309,6 +313,11 @@ impl Authority {
         files::replace(&path, &(text + "\n"))?;
         self.access(now).write(&self.folder.join(ACCESS))
     }
+}
+
+/// A common name without its serial number.
+fn holder_name(identity: &Identity) -> String {
+    format!("{}.{}", identity.role(), identity.id())
 }
 
 /// For how long a certificate holds.

@@ -47,7 +47,7 @@ pub enum CertsError {
     #[error("`id` is that of {0} already: rotate that certificate, revoke it, or take another id")]
     Taken(Identity),
     /// No certificate has this name that is valid, or can be renewed. The value is the name.
-    #[error("there is no certificate `{0}` that holds: `list` names them")]
+    #[error("there is no certificate `{0}`, or it is revoked: `list` names them")]
     Unknown(String),
     /// The authority has used up its serial numbers.
     #[error("the authority has issued all its serial numbers: begin a new one")]

@@ -341,10 +341,10 @@ fn certificate(issued: &Issued, now: UtcTime) -> Certificate<'_> {
 
 /// For how long it still holds.
 fn left(issued: &Issued, now: UtcTime) -> String {
-    let seconds = (issued.expires.as_secs_f64() - now.as_secs_f64()).max(0.0);
-    match (issued.revoked, seconds / DAY as f64) {
-        (Some(_), _) => "-".to_owned(),
-        (None, days) if days < 2.0 => format!("{:.1} hours", seconds / 3_600.0),
-        (None, days) => format!("{days:.0} days"),
+    let seconds = issued.expires.as_secs_f64() - now.as_secs_f64();
+    match seconds / DAY as f64 {
+        _ if !issued.holds(now) => "-".to_owned(),
+        days if days < 2.0 => format!("{:.1} hours", seconds / 3_600.0),
+        days => format!("{days:.0} days"),
     }
 }
