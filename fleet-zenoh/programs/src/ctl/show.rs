@@ -221,7 +221,7 @@ pub(super) fn status(statuses: &[Received<Status>], json: bool) -> Result<(), Fa
     }
     for name in &best.left_behind {
         outln!(
-            "{name} was away for too long, and is left behind. Start it: it gets its tasks anew from the others"
+            "{name} was away for too long, and is left behind. It gets its tasks anew when it runs and hears a majority of the others"
         );
     }
     if !best.observes.is_empty() {

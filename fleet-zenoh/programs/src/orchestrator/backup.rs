@@ -92,7 +92,9 @@ pub fn prepare_for_earlier_build(settings: &Settings) -> Result<(), String> {
     Entry::for_earlier_build(&mut entries, id);
     let compacted = journal.compact(entries.iter().map(Entry::encode));
     compacted.map_err(|error| format!("data: {error}"))?;
-    outln!("{name}: start it with the earlier build now");
+    outln!(
+        "{name}: start it with the earlier build now, unless `fleetctl status` says that it is left behind"
+    );
     Ok(())
 }
 
