@@ -12,7 +12,7 @@ const BYTES: usize = 8 << 20;
 #[derive(Default)]
 pub(super) struct Auctions {
     by_task: BTreeMap<TaskId, Box<Auction>>,
-    /// The same tasks, the oldest first.
+    /// The same tasks, in the order of their latest news.
     order: VecDeque<TaskId>,
     bytes: usize,
 }
@@ -58,10 +58,14 @@ impl Auctions {
     }
 
     fn change(&mut self, task: TaskId, change: impl FnOnce(&mut Auction)) {
-        match self.by_task.get(&task) {
-            Some(known) => self.bytes -= known.bytes(),
-            None => self.order.push_back(task),
+        if let Some(known) = self.by_task.get(&task) {
+            self.bytes -= known.bytes();
+            // From the back, since most news are of a recent auction.
+            if let Some(place) = self.order.iter().rposition(|it| *it == task) {
+                self.order.remove(place);
+            }
         }
+        self.order.push_back(task);
         let auction = self.by_task.entry(task).or_default();
         change(auction);
         self.bytes += auction.bytes();
@@ -82,8 +86,10 @@ mod tests {
         let mut auctions = Auctions::default();
         let declined = vec![(RobotId::from_u128(1), Decline::Unreachable); 50];
         let tasks = Vec::from_iter((1..=20_000).rev().map(TaskId::from_u128));
-        for task in tasks.iter().flat_map(|task| [*task; 2]) {
+        let (waiting, others) = tasks.split_last().unwrap();
+        for task in others.iter().flat_map(|task| [*task, *waiting]) {
             auctions.change(task, |it| it.declined.clone_from(&declined));
+            assert!(auctions.get(task).is_some());
         }
         let kept = Vec::from_iter(
             tasks
