@@ -31,11 +31,20 @@ struct Writes {
 
 /// What is wrong with a disk, in words.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
 pub enum DiskTrouble {
     /// The node works, and should not lead.
     Slow(String),
     /// The node is silent.
     Fails(String),
+}
+
+impl DiskTrouble {
+    /// Returns the words for people.
+    pub fn into_text(self) -> String {
+        let (DiskTrouble::Slow(why) | DiskTrouble::Fails(why)) = self;
+        why
+    }
 }
 
 impl Writes {

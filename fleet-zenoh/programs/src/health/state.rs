@@ -143,8 +143,7 @@ impl State {
     pub(crate) fn readiness(&self) -> Result<Option<String>, String> {
         let remark = match self.disk.get().and_then(DiskWatch::trouble) {
             Some(DiskTrouble::Fails(why)) => return Err(why),
-            Some(DiskTrouble::Slow(why)) => Some(why),
-            None => None,
+            lesser => lesser.map(DiskTrouble::into_text),
         };
         if self.is_leaving.load(Ordering::Relaxed) {
             Err("the program is stopping".to_owned())

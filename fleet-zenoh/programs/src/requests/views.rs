@@ -99,7 +99,7 @@ pub(super) fn status(context: &Context, question: &GetStatus, health: &Board) ->
     }
     status.disks = health.sick_disks();
     // Its own report can be a second old.
-    if let Some(DiskTrouble::Fails(why) | DiskTrouble::Slow(why)) = context.disk_trouble() {
+    if let Some(why) = context.disk_trouble().map(DiskTrouble::into_text) {
         status.disks.insert(status.orchestrator.clone(), why);
     }
     status.fleet = context.me.fleet.to_string();

@@ -9,7 +9,7 @@ pub(super) fn collector(disk: DiskWatch) -> impl FnMut() -> Vec<Status> {
     move || {
         let mut status = match disk.trouble() {
             Some(DiskTrouble::Fails(why)) => return vec![Status::new(DISK_SYNC, Level::Error, why)],
-            Some(DiskTrouble::Slow(why)) => Status::new(DISK_SYNC, Level::Warn, why),
+            Some(lesser) => Status::new(DISK_SYNC, Level::Warn, lesser.into_text()),
             None => Status::new(DISK_SYNC, Level::Ok, ""),
         };
         status.value = disk.sync_time().map(|time| 1e3 * time.as_secs_f64());
