@@ -48,7 +48,7 @@ def run(folder: Path, deliveries: int, orchestrators: int, robots: int) -> None:
         fleet.kill("o1")
         began = time.monotonic()
         fleet.start("o1")
-        until("it serves again", lambda: fleet.get("o1", "events?after=now"))
+        until("it serves again", lambda: fleet.get("o1", "events?what=load&after=now"))
         print(f"a restart: {time.monotonic() - began:.1f} s, with {cpu_seconds(fleet, 'o1'):.1f} s of the processor")
         loads = 0
         while events := (page := fleet.get("o1", f"events?what=load&limit=1000&wait=2&after={first}"))["events"]:
