@@ -1,6 +1,7 @@
 """Memory, disk and radio of a site with three orchestrators and traffic control, idle and at work.
 
-The robots drive at 1 m/s between drawn places of an open hall. The bytes are those of their TCP connections, as `ss` counts them,
+The robots drive at 1 m/s between drawn places of an open hall, with two open orders for each robot.
+The bytes are those of their TCP connections, as `ss` counts them,
 with 52 bytes of headers for each packet. `FLEET_PROGRAMS` names the folder with the programs. It needs Linux.
 """
 
@@ -11,6 +12,7 @@ import subprocess
 import sys
 import tempfile
 import time
+from collections.abc import Callable
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "fleet-zenoh/programs/tests/http"))
@@ -29,14 +31,16 @@ def radio(fleet: Fleet) -> tuple[float, float]:
     return (payload + HEADERS * packets) / len(fleet.robots), packets / len(fleet.robots)
 
 
-def watch(fleet: Fleet, phase: str, seconds: float) -> None:
-    """Prints what the site takes during this time."""
+def watch(fleet: Fleet, phase: str, seconds: float, meanwhile: Callable[[], object]) -> None:
+    """Prints what the site takes during this time. Calls `meanwhile` every second."""
 
     def counts() -> list[float]:
         return [*radio(fleet), fleet.disk("o1.*"), fleet.metric("o1", 'tasks{.*state="done"')]
 
-    before = counts()
-    time.sleep(seconds)
+    before, end = counts(), time.monotonic() + seconds
+    while time.monotonic() < end:
+        meanwhile()
+        time.sleep(1)
     sent, packets, disk, done = (now - earlier for now, earlier in zip(counts(), before))
     memory = [max(fleet.megabytes(name, "VmRSS") for name in names) for names in [list(fleet.links), fleet.robots]]
     print(
@@ -58,12 +62,21 @@ def run(folder: Path, robots: int, seconds: float) -> None:
     def stop(load: int) -> dict[str, object]:
         return {"x": luck.randrange(SIDE) + 0.5, "y": luck.randrange(SIDE) + 0.5, "load": [load]}
 
+    ordered = 0
+
+    def top_up() -> int:
+        """Replaces the orders that are done, and returns their number."""
+        nonlocal ordered
+        done = int(fleet.metric("o1", 'tasks{.*state="done"'))
+        if new := range(ordered, done + 2 * robots):
+            fleet.ctl("submit", given=[{"id": f"t{k}", "stops": [stop(1), stop(-1)]} for k in new])
+            ordered = new.stop
+        return done
+
     with fleet:
-        watch(fleet, "idle", seconds / 4)
-        enough = int(robots * (3 + seconds / 15))
-        fleet.ctl("submit", given=[{"id": f"t{k}", "stops": [stop(1), stop(-1)]} for k in range(enough)])
-        until("the work has begun", lambda: fleet.metric("o1", 'tasks{.*state="done"'))
-        watch(fleet, "at work", seconds)
+        watch(fleet, "idle", seconds / 4, lambda: None)
+        until("the work has begun", top_up)
+        watch(fleet, "at work", seconds, top_up)
 
 
 if __name__ == "__main__":
