@@ -7,8 +7,6 @@
 //! record cannot be moved. No [`Encryptor`] continues an existing file, so no crash or restored backup repeats a nonce.
 //! The checksums need no key: they tell damage from a missing key, and find records behind a damaged one.
 
-use std::borrow::Cow;
-
 use ring::aead::{AES_256_GCM, Aad, LessSafeKey, Nonce};
 use ring::hkdf::{HKDF_SHA256, Salt};
 
@@ -85,15 +83,6 @@ impl Encryptor {
         }
         self.written += bytes.len() as u64;
         bytes
-    }
-
-    /// The same, without a copy of plain bytes. A journal can have 128 MiB.
-    pub(crate) fn encrypt_or_pass<'a>(&mut self, content: &'a [u8]) -> Cow<'a, [u8]> {
-        if self.cipher.is_some() {
-            return self.encrypt(content).into();
-        }
-        self.written += content.len() as u64;
-        content.into()
     }
 
     /// Returns how many bytes [`encrypt`](Self::encrypt) has returned in all.

@@ -53,25 +53,6 @@ impl<S> Encrypted<S> {
     }
 }
 
-impl<S: Storage> Encrypted<S> {
-    fn write(
-        &mut self,
-        mut encryptor: Encryptor,
-        content: &[u8],
-        write: fn(&mut S, &[u8]) -> Result<(), S::Error>,
-    ) -> Result<(), StorageError<S::Error>> {
-        self.encryptor = None;
-        let bytes = encryptor.encrypt_or_pass(content);
-        // The journal counts only its own bytes, and a longer file would not open again.
-        if encryptor.written() > MAX_BYTES {
-            return Err(StorageError::NeedsCompaction);
-        }
-        write(&mut self.storage, &bytes).map_err(StorageError::Storage)?;
-        self.encryptor = Some(encryptor);
-        Ok(())
-    }
-}
-
 impl<S: Storage> Storage for Encrypted<S> {
     type Error = StorageError<S::Error>;
 
@@ -80,7 +61,8 @@ impl<S: Storage> Storage for Encrypted<S> {
         let length = file.len();
         let mut read = decrypt(&self.keys, Kind::Journal, file)?;
         let torn = length - read.offset;
-        // A replacement wrote the first record in one step. An append is one batch and less framing than a header.
+        // A replacement wrote the first record in one step, and the journal misses its boot frame if a later one of these is
+        // bad. An append is one batch and less framing than a header.
         let may_be_torn = read.offset > HEADER && torn <= MAX_UNSYNCED + HEADER;
         match read.end {
             End::Whole => {}
@@ -92,8 +74,14 @@ impl<S: Storage> Storage for Encrypted<S> {
     }
 
     fn append(&mut self, bytes: &[u8]) -> Result<(), Self::Error> {
-        let encryptor = self.encryptor.take().ok_or(StorageError::NeedsCompaction)?;
-        self.write(encryptor, bytes, S::append)
+        let mut encryptor = self.encryptor.take().ok_or(StorageError::NeedsCompaction)?;
+        let bytes = encryptor.encrypt(bytes);
+        if is_too_long(&encryptor) {
+            return Err(StorageError::NeedsCompaction);
+        }
+        self.storage.append(&bytes).map_err(StorageError::Storage)?;
+        self.encryptor = Some(encryptor);
+        Ok(())
     }
 
     fn sync(&mut self) -> Result<(), Self::Error> {
@@ -101,6 +89,30 @@ impl<S: Storage> Storage for Encrypted<S> {
     }
 
     fn replace(&mut self, content: &[u8]) -> Result<(), Self::Error> {
-        self.write(Encryptor::new(&self.keys, Kind::Journal)?, content, S::replace)
+        self.replace_in_parts(&mut std::iter::once(Some(content.to_vec())))
     }
+
+    fn replace_in_parts(
+        &mut self,
+        parts: &mut dyn Iterator<Item = Option<Vec<u8>>>,
+    ) -> Result<(), Self::Error> {
+        let mut encryptor = Encryptor::new(&self.keys, Kind::Journal)?;
+        let (before, mut is_called_off) = (self.encryptor.take(), false);
+        let mut records = parts.map(|part| {
+            is_called_off |= part.is_none();
+            Some(encryptor.encrypt(&part?)).filter(|_| !is_too_long(&encryptor))
+        });
+        let replaced = self.storage.replace_in_parts(&mut records);
+        replaced.map_err(StorageError::Storage)?;
+        if is_too_long(&encryptor) {
+            return Err(StorageError::NeedsCompaction);
+        }
+        self.encryptor = if is_called_off { before } else { Some(encryptor) };
+        Ok(())
+    }
+}
+
+/// The journal counts only its own bytes, and a longer file would not open again.
+const fn is_too_long(encryptor: &Encryptor) -> bool {
+    encryptor.written() > MAX_BYTES
 }

@@ -123,6 +123,20 @@ fn a_journal_recovers_from_failed_writes_by_compaction() {
 }
 
 #[test]
+fn a_long_replacement_is_whole_or_damaged_and_a_refused_one_changes_nothing() {
+    let (mut journal, _) = open(&[], "a").unwrap();
+    let entries = Vec::from_iter((0..9).map(|k| vec![k; 1 << 20]));
+    journal.compact(entries.clone()).unwrap();
+    let replaced = disk(&mut journal).durable().len();
+    assert!(journal.compact([vec![0; 2 << 20]]).is_err());
+    let file = write(&mut journal, b"next");
+    assert!(open(&file, "a").unwrap().1.entries == [entries, vec![b"next".to_vec()]].concat());
+    for cut in [replaced - 1, replaced / 2] {
+        assert!(matches!(open(&file[..cut], "a"), Err(OpenError::Damaged { .. })));
+    }
+}
+
+#[test]
 fn records_cannot_change_places() {
     let (before, mut file) = files();
     let record = file.len() - before.len();

@@ -7,13 +7,13 @@ use alloc::vec::Vec;
 use super::error::OpenError;
 use super::{MAX_ENTRY, VERSION, frame};
 
-const MAGIC: &[u8; 6] = b"fleetj";
+pub(super) const MAGIC: &[u8; 6] = b"fleetj";
 const HEADER: usize = 8;
 /// The crate `fleet-encryption` writes this in place of the version.
 const ENCRYPTED: u16 = u16::from_le_bytes(*b"E1");
 
 /// First bytes of payloads.
-const BOOT: u8 = 1;
+pub(super) const BOOT: u8 = 1;
 const ENTRIES: u8 = 2;
 
 /// Entries that share a frame.
@@ -56,55 +56,6 @@ impl Batch {
     }
 }
 
-/// A whole journal in the making.
-pub(super) struct Image {
-    bytes: Vec<u8>,
-    batch: Batch,
-}
-
-impl Image {
-    /// Without entries.
-    pub(super) fn new() -> Self {
-        let mut bytes = Vec::from(MAGIC);
-        bytes.extend(VERSION.to_le_bytes());
-        Image {
-            bytes,
-            batch: Batch::default(),
-        }
-    }
-
-    /// Bytes of the finished journal, if `entry` is the last.
-    pub(super) fn bytes_with(&self, entry: &[u8]) -> usize {
-        let boot = frame::HEAD + 5;
-        self.bytes.len() + frame::HEAD + self.batch.bytes_with(entry) + boot
-    }
-
-    pub(super) fn push(&mut self, entry: &[u8]) {
-        if !self.batch.has_room(entry) {
-            self.close_batch();
-        }
-        self.batch.push(entry);
-    }
-
-    /// The journal, of a node with the restart count `boot`.
-    pub(super) fn finish(mut self, boot: u32) -> Vec<u8> {
-        self.close_batch();
-        let mut payload = Vec::from([BOOT]);
-        payload.extend(boot.to_le_bytes());
-        let frame = frame::encode(self.bytes.len() as u64, &payload);
-        self.bytes.extend(frame);
-        self.bytes
-    }
-
-    fn close_batch(&mut self) {
-        if !self.batch.is_empty() {
-            let frame = self.batch.frame(self.bytes.len() as u64);
-            self.bytes.extend(frame);
-            self.batch.clear();
-        }
-    }
-}
-
 /// What was read from a journal.
 #[derive(Default)]
 pub(super) struct Content {
@@ -116,30 +67,42 @@ pub(super) struct Content {
 }
 
 /// Reads a journal; no bytes at all are one that was never opened.
-pub(super) fn read<E>(journal: &[u8]) -> Result<Content, OpenError<E>> {
+pub(super) fn read<E>(mut journal: Vec<u8>) -> Result<Content, OpenError<E>> {
     let mut content = Content::default();
     if journal.is_empty() {
         return Ok(content);
     }
-    check_header(journal)?;
-    let mut at = HEADER;
+    check_header(&journal)?;
+    let (mut at, mut places) = (HEADER, Vec::new());
     while at < journal.len() {
         let damaged = OpenError::Damaged { offset: at as u64 };
-        match frame::payload(journal, at) {
+        match frame::payload(&journal, at) {
             Some(payload) => {
-                content.take(payload).ok_or(damaged)?;
+                content
+                    .take(payload, at + frame::HEAD, &mut places)
+                    .ok_or(damaged)?;
                 at += frame::HEAD + payload.len();
             }
-            None if content.boot > 0 && frame::is_torn(journal, at) => {
-                content.torn = journal.len() - at;
-                return Ok(content);
-            }
+            None if content.boot > 0 && frame::is_torn(&journal, at) => break,
             None => return Err(damaged),
         }
     }
     if content.boot == 0 {
         return Err(OpenError::Damaged { offset: at as u64 });
     }
+    content.torn = journal.len() - at;
+    // From the end, so that the journal shrinks while its entries are copied, and is never in memory twice.
+    content.entries.reserve_exact(places.len());
+    for place in places.into_iter().rev() {
+        let start = place + 4;
+        let length = frame::u32_at(&journal, place).unwrap_or(0) as usize;
+        content.entries.push(journal[start..start + length].to_vec());
+        if journal.len() - place > frame::MAX_PAYLOAD {
+            journal.truncate(place);
+            journal.shrink_to_fit();
+        }
+    }
+    content.entries.reverse();
     Ok(content)
 }
 
@@ -154,28 +117,23 @@ fn check_header<E>(journal: &[u8]) -> Result<(), OpenError<E>> {
 }
 
 impl Content {
-    /// Adds what an undamaged frame says; nothing if that makes no sense.
-    fn take(&mut self, payload: &[u8]) -> Option<()> {
+    /// Takes the `payload` of an undamaged frame, which begins at byte `at`. Adds the `places` at which its entries begin.
+    /// `None` if it makes no sense.
+    fn take(&mut self, payload: &[u8], at: usize, places: &mut Vec<usize>) -> Option<()> {
         match payload.split_first()? {
-            (&ENTRIES, entries) => self.take_entries(entries),
+            (&ENTRIES, mut rest) => {
+                while !rest.is_empty() {
+                    places.push(at + payload.len() - rest.len());
+                    let length = frame::u32_at(rest, 0)? as usize;
+                    rest = rest[4..].get(length..).filter(|_| length <= MAX_ENTRY)?;
+                }
+                Some(())
+            }
             (&BOOT, boot) if self.boot == 0 => {
                 self.boot = u32::from_le_bytes(boot.try_into().ok()?);
                 (self.boot > 0).then_some(())
             }
             _ => None,
         }
-    }
-
-    fn take_entries(&mut self, mut bytes: &[u8]) -> Option<()> {
-        while !bytes.is_empty() {
-            let length = frame::u32_at(bytes, 0)? as usize;
-            let (entry, rest) = bytes[4..].split_at_checked(length)?;
-            if length > MAX_ENTRY {
-                return None;
-            }
-            self.entries.push(entry.to_vec());
-            bytes = rest;
-        }
-        Some(())
     }
 }

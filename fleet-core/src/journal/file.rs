@@ -63,15 +63,23 @@ impl FileStorage {
         })
     }
 
-    /// Writes `content` to a file of its own, durably.
-    fn write_new(&self, new: &Path, content: &[u8]) -> Result<File, FileError> {
+    /// Writes `parts` to the file `new`, durably, and gives it the name of the journal. `None` if a part is.
+    fn write_new(
+        &self,
+        new: &Path,
+        parts: &mut dyn Iterator<Item = Option<Vec<u8>>>,
+    ) -> Result<Option<File>, FileError> {
         remove(new)?; // what a crash has left
         let mut options = OpenOptions::new();
         options.read(true).append(true).create_new(true);
         let mut file = options.open(new).map_err(failed(new, "create the file"))?;
-        file.write_all(content).map_err(failed(new, "write"))?;
+        for part in parts {
+            let Some(part) = part else { return Ok(None) };
+            file.write_all(&part).map_err(failed(new, "write"))?;
+        }
         file.sync_all().map_err(failed(new, "sync"))?;
-        Ok(file)
+        fs::rename(new, &self.path).map_err(failed(&self.path, "replace the file"))?;
+        Ok(Some(file))
     }
 }
 
@@ -100,16 +108,19 @@ impl Storage for FileStorage {
     }
 
     fn replace(&mut self, content: &[u8]) -> Result<(), FileError> {
+        self.replace_in_parts(&mut core::iter::once(Some(content.to_vec())))
+    }
+
+    fn replace_in_parts(
+        &mut self,
+        parts: &mut dyn Iterator<Item = Option<Vec<u8>>>,
+    ) -> Result<(), FileError> {
         let new = beside(&self.path, ".new");
-        let replaced = self.write_new(&new, content).and_then(|file| {
-            fs::rename(&new, &self.path).map_err(failed(&self.path, "replace the file"))?;
-            Ok(file)
-        });
-        match replaced {
-            Ok(file) => self.file = file,
-            Err(error) => {
+        match self.write_new(&new, parts) {
+            Ok(Some(file)) => self.file = file,
+            unfinished => {
                 let _ = remove(&new); // gives back its room; the next replacement tries again
-                return Err(error);
+                return unfinished.map(drop);
             }
         }
         sync_folder(&self.path)

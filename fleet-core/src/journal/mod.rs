@@ -49,6 +49,7 @@ mod error;
 #[cfg(feature = "std")]
 mod file;
 mod frame;
+mod image;
 #[cfg(feature = "std")]
 mod lock;
 mod memory;
@@ -56,10 +57,11 @@ mod storage;
 
 use alloc::vec::Vec;
 
-use content::{Batch, Image};
+use content::Batch;
 pub use error::{AppendError, CompactError, OpenError, SyncError};
 #[cfg(feature = "std")]
 pub use file::{FileError, FileStorage};
+use image::Image;
 #[cfg(feature = "std")]
 pub use lock::FileLock;
 pub use memory::{MemoryError, MemoryStorage};
@@ -124,16 +126,15 @@ impl<S: Storage> Journal<S> {
     /// # Errors
     /// If the bytes are no journal, are damaged or come from a newer release, or if the storage fails.
     pub fn open(mut storage: S) -> Result<(Self, Recovered), OpenError<S::Error>> {
-        let content = content::read(&storage.read().map_err(OpenError::Storage)?)?;
+        let content = content::read(storage.read().map_err(OpenError::Storage)?)?;
         let boot = content.boot.checked_add(1).ok_or(OpenError::WornOut)?;
-        let mut image = Image::new();
-        content.entries.iter().for_each(|entry| image.push(entry));
-        let image = image.finish(boot);
-        storage.replace(&image).map_err(OpenError::Storage)?;
+        let (mut entries, mut admits) = (content.entries.iter(), |_, _| true);
+        let mut image = Image::new(&mut entries, boot, &mut admits);
+        storage.replace_in_parts(&mut image).map_err(OpenError::Storage)?;
         let journal = Journal {
             storage,
             boot,
-            length: image.len() as u64,
+            length: image.bytes() as u64,
             unsynced: Batch::default(),
             poisoned: false,
         };
@@ -200,21 +201,25 @@ impl<S: Storage> Journal<S> {
     where
         I: IntoIterator<Item = Vec<u8>>,
     {
-        let mut image = Image::new();
-        for entry in entries {
-            if entry.len() > MAX_ENTRY {
-                return Err(CompactError::EntryTooLong(entry.len()));
+        let (mut entries, mut refusal) = (entries.into_iter(), None);
+        let mut admits = |entry, journal| {
+            if entry > MAX_ENTRY {
+                refusal = Some(CompactError::EntryTooLong(entry));
+            } else if journal as u64 > MAX_BYTES {
+                refusal = Some(CompactError::TooLong);
             }
-            if image.bytes_with(&entry) as u64 > MAX_BYTES {
-                return Err(CompactError::TooLong);
-            }
-            image.push(&entry);
+            refusal.is_none()
+        };
+        let mut image = Image::new(&mut entries, self.boot, &mut admits);
+        let was_poisoned = core::mem::replace(&mut self.poisoned, true);
+        let replaced = self.storage.replace_in_parts(&mut image);
+        replaced.map_err(CompactError::Storage)?;
+        let length = image.bytes() as u64;
+        if let Some(refusal) = refusal {
+            self.poisoned = was_poisoned;
+            return Err(refusal);
         }
-        let image = image.finish(self.boot);
-        self.poisoned = true;
-        self.storage.replace(&image).map_err(CompactError::Storage)?;
-        self.poisoned = false;
-        self.length = image.len() as u64;
+        (self.poisoned, self.length) = (false, length);
         self.unsynced.clear();
         Ok(())
     }

@@ -35,6 +35,25 @@ pub trait Storage {
     /// If the new content may not be durable. The storage has either the old content or the new one.
     fn replace(&mut self, content: &[u8]) -> Result<(), Self::Error>;
 
+    /// Like [`replace`](Self::replace), for content that comes in `parts`. A part that is `None` calls the replacement
+    /// off: the storage keeps its bytes, and this returns `Ok`.
+    ///
+    /// The default joins the parts in memory. A storage that writes each part at once saves that memory.
+    ///
+    /// # Errors
+    /// As for `replace`.
+    fn replace_in_parts(
+        &mut self,
+        parts: &mut dyn Iterator<Item = Option<Vec<u8>>>,
+    ) -> Result<(), Self::Error> {
+        let mut content = Vec::new();
+        for part in parts {
+            let Some(mut part) = part else { return Ok(()) };
+            content.append(&mut part);
+        }
+        self.replace(&content)
+    }
+
     /// Returns whether syncs have been slow of late, so that another witness should lead. `None` if the storage does not
     /// measure that.
     fn is_slow(&self) -> Option<bool> {
@@ -59,6 +78,13 @@ impl<S: Storage + ?Sized> Storage for &mut S {
 
     fn replace(&mut self, content: &[u8]) -> Result<(), Self::Error> {
         (**self).replace(content)
+    }
+
+    fn replace_in_parts(
+        &mut self,
+        parts: &mut dyn Iterator<Item = Option<Vec<u8>>>,
+    ) -> Result<(), Self::Error> {
+        (**self).replace_in_parts(parts)
     }
 
     fn is_slow(&self) -> Option<bool> {

@@ -87,6 +87,29 @@ fn a_file_is_compacted_and_written_to_after_that() {
 }
 
 #[test]
+fn a_long_file_is_written_while_its_entries_come_and_a_refusal_changes_nothing() {
+    let folder = Folder::new("parts");
+    let (mut journal, _) = open(&folder.file());
+    let entry = |k: u8| vec![k; 300_000 + usize::from(k)];
+    let mut written = 0;
+    let entries = (0..50).map(entry).inspect(|_| {
+        written = fs::metadata(format!("{}.new", folder.file().display())).map_or(0, |new| new.len());
+    });
+    journal.compact(entries).expect("a disk that works");
+    assert!(
+        journal.len_bytes() - written < 5 << 20,
+        "only {written} bytes went ahead"
+    );
+    let (names, too_long) = (folder.names(), vec![0; fleet_core::journal::MAX_ENTRY + 1]);
+    assert!(journal.compact((50..99).map(entry).chain([too_long])).is_err());
+    assert_eq!(folder.names(), names);
+    journal.append(&entry(50)).expect("room");
+    journal.sync().expect("a disk that works");
+    drop(journal);
+    assert!(open(&folder.file()).1.entries.into_iter().eq((0..=50).map(entry)));
+}
+
+#[test]
 fn a_torn_file_is_mended() {
     let folder = Folder::new("torn");
     let (mut journal, _) = open(&folder.file());

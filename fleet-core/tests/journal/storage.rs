@@ -20,6 +20,14 @@ fn check(mut storage: impl Storage) {
         storage.sync().expect("works");
         assert_eq!(storage.read().expect("works"), expected, "step {step}");
     }
+    let mut replace = |parts: [Option<&[u8]>; 3]| {
+        let mut parts = parts.into_iter().map(|part| part.map(Vec::from));
+        storage.replace_in_parts(&mut parts).expect("works");
+        storage.append(b"!").expect("works");
+        storage.read().expect("works")
+    };
+    assert_eq!(replace([Some(b"ab"), Some(b""), Some(b"c")]), b"abc!");
+    assert_eq!(replace([Some(b"de"), None, Some(b"f")]), b"abc!!");
 }
 
 #[test]

@@ -94,6 +94,18 @@ impl Storage for Disk {
         self.note_write(result)
     }
 
+    fn replace_in_parts(
+        &mut self,
+        parts: &mut dyn Iterator<Item = Option<Vec<u8>>>,
+    ) -> Result<(), FileError> {
+        let mut is_called_off = false;
+        let mut parts = parts.inspect(|part| is_called_off |= part.is_none());
+        match self.watch.watch(|| self.storage.replace_in_parts(&mut parts)) {
+            Ok(()) if is_called_off => Ok(()), // this has mended no earlier failure
+            result => self.note_write(result),
+        }
+    }
+
     fn is_slow(&self) -> Option<bool> {
         Some(self.watch.is_slow())
     }
