@@ -130,12 +130,13 @@ impl Entry {
         }
     }
 
-    /// Decodes the journal of `me`. The versions of another robot's commitment, which are most of its bytes, become one.
+    /// Decodes the journal of `me`. The states of a task become one, and so do the versions of another robot's commitment.
+    /// They are most of a journal.
     pub(crate) fn decode_all<B: AsRef<[u8]>>(
         journal: impl IntoIterator<Item = B>,
         me: NodeId,
     ) -> Result<Vec<Entry>, EntryError> {
-        let (mut entries, mut open) = (Vec::new(), SortedMap::new());
+        let (mut entries, mut open, mut live) = (Vec::new(), SortedMap::new(), SortedMap::new());
         for bytes in journal {
             let entry = Entry::decode(bytes.as_ref())?;
             match &entry {
@@ -149,8 +150,23 @@ impl Entry {
                         continue;
                     }
                 }
+                Entry::Record(record) if record.state.settled => drop(live.remove(&record.task.id())),
+                Entry::Record(record) => drop(live.insert(record.task.id(), entries.len())),
+                Entry::State { task, state, order } => {
+                    let place = live.remove(task).unwrap_or(entries.len());
+                    if !state.settled {
+                        live.insert(*task, place);
+                    }
+                    match entries.get_mut(place) {
+                        Some(Entry::Record(record)) => (record.state, record.order) = (state.clone(), *order),
+                        Some(earlier) => *earlier = entry,
+                        None => entries.push(entry),
+                    }
+                    continue;
+                }
+                Entry::Buried { task, .. } => drop(live.remove(task)),
                 // These date the entries before them, or make them void.
-                Entry::Uptime(_) | Entry::Dropped | Entry::Witnesses(_) => open.clear(),
+                Entry::Uptime(_) | Entry::Dropped | Entry::Witnesses(_) => (open, live) = Default::default(),
                 _ => {}
             }
             entries.push(entry);
@@ -194,5 +210,51 @@ impl Entry {
             Ok((entry, [])) => Ok(entry),
             _ => Err(EntryError::Damaged),
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use alloc::vec;
+
+    use super::*;
+    use crate::place::Place;
+    use crate::record::Phase;
+    use crate::task::{Stop, Task, TaskSpec};
+    use crate::time::UtcTime;
+
+    #[test]
+    fn the_states_of_a_task_become_one_up_to_the_next_mark() {
+        let task = TaskId::from_u128(7);
+        let content = Task::new(TaskSpec::new(task, vec![Stop::at(Place::at(0.0, 0.0))])).unwrap();
+        let state = |phase: Phase| TaskState {
+            settled: phase.is_terminal(),
+            phase,
+            ..TaskState::open()
+        };
+        let record = |phase| {
+            let mut record = TaskRecord::new(content.clone().into(), UtcTime::from_secs(0));
+            record.state = state(phase);
+            Entry::Record(record)
+        };
+        let change = |phase| Entry::State {
+            task,
+            state: state(phase),
+            order: Order::default(),
+        };
+        let mark = Entry::Uptime(super::super::UptimeMark {
+            uptime: crate::time::Time::ZERO,
+            agreed: None,
+        });
+        let journal = [
+            record(Phase::Submitted),
+            change(Phase::Open),
+            change(Phase::Held),
+            mark.clone(),
+            change(Phase::Running(0)),
+            change(Phase::Done),
+        ];
+        let read = Entry::decode_all(journal.iter().map(Entry::encode), NodeId::from_u128(1));
+        assert_eq!(read, Ok(vec![record(Phase::Held), mark, change(Phase::Done)]));
     }
 }
