@@ -125,6 +125,21 @@ impl Commitments {
         self.over.iter().map(|over| &*over.0).chain(self.iter())
     }
 
+    /// All from the task `first` on, in the order of their keys.
+    pub(crate) fn all_from(&self, first: Option<TaskId>) -> impl Iterator<Item = &Commitment> {
+        let key = (first, RobotId::default(), UtcTime::from_micros(i64::MIN));
+        let mut over = self.over_from(key).peekable();
+        let mut open = self
+            .open
+            .range(key..)
+            .map(|(_, open)| &open.commitment)
+            .peekable();
+        core::iter::from_fn(move || {
+            let is_next = |one: &&Commitment| open.peek().is_none_or(|other| one.key < other.key);
+            over.next_if(is_next).or_else(|| open.next())
+        })
+    }
+
     pub(crate) fn len(&self) -> usize {
         self.open.len() + self.over.len()
     }
@@ -278,11 +293,8 @@ mod tests {
     use crate::ledger::commitment::WorkReport;
     use crate::place::Place;
 
-    #[test]
-    fn a_witness_gets_its_memory_only_when_it_has_the_commitments_in_its_present_seat() {
-        let (robot, now) = (RobotId::from_u128(4), Time::ZERO);
-        let key = (Some(TaskId::from_u128(1)), robot, UtcTime::from_micros(0));
-        let commitment = Commitment {
+    fn barring(key: Key) -> Commitment {
+        Commitment {
             key,
             report: WorkReport {
                 version: (1, 1),
@@ -296,8 +308,34 @@ mod tests {
             seen: (key.2, Place::at(0.0, 0.0)),
             is_released: false,
             is_cleared: false,
-        };
+        }
+    }
+
+    #[test]
+    fn open_commitments_and_those_that_are_over_are_listed_in_one_order() {
+        let task = |k| Some(TaskId::from_u128(k)).filter(|_| k > 0);
         let mut stored = Commitments::default();
+        for k in 0..9 {
+            let mut commitment = barring((task(k), RobotId::from_u128(4), UtcTime::from_micros(0)));
+            (commitment.is_cleared, commitment.is_released) = (k % 3 == 1, k % 3 == 1);
+            stored.join(&commitment, Time::ZERO, Time::ZERO);
+        }
+        assert_eq!((stored.over.len(), stored.open.len()), (3, 6));
+        for first in 0..10 {
+            assert!(
+                stored
+                    .all_from(task(first))
+                    .map(Commitment::task)
+                    .eq((first..9).map(task))
+            );
+        }
+    }
+
+    #[test]
+    fn a_witness_gets_its_memory_only_when_it_has_the_commitments_in_its_present_seat() {
+        let (robot, now) = (RobotId::from_u128(4), Time::ZERO);
+        let key = (Some(TaskId::from_u128(1)), robot, UtcTime::from_micros(0));
+        let (commitment, mut stored) = (barring(key), Commitments::default());
         stored.join(&commitment, now, now);
         stored.note_holder(key, (robot.node(), 1), false);
         assert!(!stored.lets_recover(robot.node(), 1, now));

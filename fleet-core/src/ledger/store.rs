@@ -110,6 +110,11 @@ impl Ledger {
         self.known.iter().map(|(task, known)| (*task, &**known))
     }
 
+    /// The records from the id `first` on, in the order of their ids.
+    pub(crate) fn records_from(&self, first: TaskId) -> impl Iterator<Item = &TaskRecord> {
+        self.known.range(first..).map(|(_, known)| &known.record)
+    }
+
     /// Returns how `task` stands, also if only its end is kept; `None` if the task is not known.
     pub fn state(&self, task: TaskId) -> Option<&TaskState> {
         let known = self.known.get(&task).map(|known| &known.record.state);

@@ -50,6 +50,13 @@ impl Node {
         coordinator.flat_map(|witness| witness.stored_commitments().all())
     }
 
+    /// Returns the [stored commitments](Self::stored_commitments) in the order of their [tasks](Commitment::task), from
+    /// `first` on. Those without a task come before all others.
+    pub fn stored_commitments_from(&self, first: Option<TaskId>) -> impl Iterator<Item = &Commitment> {
+        let coordinator = self.coordinator.iter();
+        coordinator.flat_map(move |witness| witness.stored_commitments().all_from(first))
+    }
+
     /// Whether the robot on this node has begun to pick up or put down for `task`, and has not reported the end.
     pub(crate) fn is_load_open(&self, task: TaskId) -> bool {
         let mut own = self.robot.iter().flat_map(|robot| robot.commitments());

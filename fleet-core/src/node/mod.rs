@@ -409,6 +409,12 @@ impl Node {
         self.coordinator.iter().flat_map(Coordinator::records)
     }
 
+    /// Returns the same as [`records`](Self::records), from the id `first` on. So you can read many tasks in several turns.
+    pub fn records_from(&self, first: TaskId) -> impl Iterator<Item = &TaskRecord> {
+        let coordinator = self.coordinator.iter();
+        coordinator.flat_map(move |it| it.witness().ledger().records_from(first))
+    }
+
     /// Returns all robots that have reported to this witness, in the order of their ids. Lost robots are included.
     pub fn members(&self) -> impl Iterator<Item = &Member> {
         self.coordinator.iter().flat_map(Coordinator::members)

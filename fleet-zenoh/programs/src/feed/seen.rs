@@ -9,6 +9,9 @@ use super::steps::Step;
 use super::stored::Stored;
 use crate::site::Site;
 
+/// The node lists this many tasks at a time.
+const LISTED: usize = 250;
+
 /// Which events a feed has.
 ///
 /// An earlier build gives its readers all entries that it can fetch or open. So the kinds that it does not know have a feed of
@@ -49,17 +52,32 @@ impl Seen {
         seen
     }
 
-    /// All that the node knows of the tasks that are `wanted`, for a feed that may have missed some of its events.
-    pub(super) fn all(turn: &Turn<'_>, scope: Scope, wanted: impl Fn(Option<TaskId>) -> bool) -> Vec<Self> {
+    /// All that the node knows of some tasks from `first` on, for a feed that may have missed events. Also returns the task
+    /// that comes next, if there is one.
+    pub(super) fn list(turn: &Turn<'_>, scope: Scope, first: Option<TaskId>) -> (Vec<Self>, Option<TaskId>) {
         let (node, mut seen) = (&*turn.node, Vec::new());
-        let records = || node.records().filter(|record| wanted(Some(record.task.id())));
+        let records = || node.records_from(first.unwrap_or(TaskId::from_u128(0)));
+        // A commitment outlasts the record of its task, and one task can have many.
+        let mut committed = node
+            .stored_commitments_from(first)
+            .map(|one| one.task())
+            .skip(LISTED);
+        let ends = [
+            records().nth(LISTED).map(|record| record.task.id()),
+            committed.find(|task| *task > first).flatten(),
+        ];
+        let next = ends.into_iter().flatten().min();
+        let wanted = |task: Option<TaskId>| first <= task && (next.is_none() || task < next);
+        let records = || records().take_while(|record| wanted(Some(record.task.id())));
         if scope == Scope::History {
             seen.extend(
                 records()
                     .flat_map(|record| Step::all(node, record))
                     .map(Seen::Step),
             );
-            let commitments = node.stored_commitments().filter(|one| wanted(one.task()));
+            let commitments = node
+                .stored_commitments_from(first)
+                .take_while(|one| wanted(one.task()));
             let carried = commitments.filter_map(|one| Carried::known(one, node));
             seen.extend(carried.map(Box::new).map(Seen::Carried));
         }
@@ -72,7 +90,7 @@ impl Seen {
                 .chain(loads.map(Box::new).map(TaskUpdate::Stranded))
                 .map(Seen::TaskUpdate),
         );
-        seen
+        (seen, next)
     }
 
     /// When the task was submitted, or the commitment began.

@@ -1,7 +1,6 @@
 //! The thread that adds to the feed: what the other orchestrators have, and what this one's node has seen.
 
 use std::collections::{HashSet, VecDeque};
-use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::sync::mpsc::Receiver;
@@ -35,14 +34,12 @@ const OTHERS: Duration = Duration::from_secs(60);
 const AUTHOR: Duration = Duration::from_secs(3);
 /// How long events wait for an orchestrator that has more entries, and has stopped answering.
 const CATCH_UP: Duration = Duration::from_secs(10);
-/// The node lists about this many tasks at a time.
-const LISTED: usize = 2_000;
 
 /// A pass over all tasks of the node, which finds the events that the feed has missed.
 #[derive(Clone, Copy, Default)]
 struct Listing {
-    /// The share of the tasks that comes next, and the number of shares. That is 0 until the node has told it.
-    share: (u64, u64),
+    /// The task that comes next; `None` at the beginning.
+    next: Option<TaskId>,
     /// At the start: the time of the feed's newest event. What the feed lacks happened about then, and not now.
     ended: Option<UtcTime>,
 }
@@ -127,7 +124,7 @@ impl Writer {
             if is_last {
                 return;
             }
-            if fails || self.behind.is_some() || self.listing.is_none_or(|listing| listing.share.0 == 0) {
+            if fails || self.behind.is_some() || self.listing.is_none_or(|listing| listing.next.is_none()) {
                 thread::sleep(if fails { IDLE } else { LOOK });
             }
         }
@@ -145,36 +142,19 @@ impl Writer {
         }
     }
 
-    /// The next share of the node's tasks while a listing runs, each with the time of its events.
+    /// The next few of the node's tasks while a listing runs, each with the time of its events.
     fn list(&mut self) -> Vec<(Seen, UtcTime)> {
         if self.listing.is_none() && self.feed.0.has_missed.swap(false, Ordering::Relaxed) {
             self.listing = Some(Listing::default());
         }
-        let (Some(Listing { share, ended }), scope) = (self.listing, self.feed.0.scope) else {
+        let (Some(Listing { next, ended }), scope) = (self.listing, self.feed.0.scope) else {
             return Vec::new();
         };
-        let listed = self.views.node.ask(move |turn| {
-            let count = || {
-                turn.node
-                    .records()
-                    .count()
-                    .max(turn.node.stored_commitments().count())
-            };
-            let shares = if share.1 == 0 {
-                (count() / LISTED) as u64 + 1
-            } else {
-                share.1
-            };
-            (
-                shares,
-                Seen::all(turn, scope, |task| share_of(task, shares) == share.0),
-            )
-        });
-        let Ok((shares, mut listed)) = listed.wait(NODE) else {
+        let listed = self.views.node.ask(move |turn| Seen::list(turn, scope, next));
+        let Ok((mut listed, next)) = listed.wait(NODE) else {
             return Vec::new();
         };
-        let share = (share.0 + 1, shares);
-        self.listing = (share.0 < shares).then_some(Listing { share, ended });
+        self.listing = next.is_some().then_some(Listing { next, ended });
         // The feed cannot tell whether it once had the events of older tasks.
         if let Some(horizon) = self.feed.log().horizon().filter(|_| ended.is_some()) {
             listed.retain(|seen| seen.since().is_none_or(|since| since.as_secs_f64() >= horizon));
@@ -328,13 +308,6 @@ impl Writer {
         }
         self.file.append(&self.feed.log().unarchived(false))
     }
-}
-
-/// Which of this many `shares` has a task. Names differ in few bytes, so all bytes count.
-fn share_of(task: Option<TaskId>, shares: u64) -> u64 {
-    let mut hasher = DefaultHasher::new();
-    task.hash(&mut hasher);
-    hasher.finish() % shares
 }
 
 /// Where an orchestrator says what restores have cut off. Earlier builds could not read that among the entries.

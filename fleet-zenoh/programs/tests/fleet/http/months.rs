@@ -202,6 +202,25 @@ fn two_orchestrators_work_on_without_the_third_and_restore_it_when_it_is_back() 
 }
 
 #[test]
+fn a_history_that_all_have_lost_is_made_again_from_the_tasks() {
+    let mut site = Site::new("months-listing", "");
+    let names = BTreeSet::from_iter((0..700).map(|k| format!("WMS-2027-order-{k:06}")));
+    assert!(site.submit(names.iter().cloned(), 1.0).status.success());
+    site.running = [None, None, None];
+    for k in 0..3 {
+        fs::remove_file(site.folder.join(format!("o{0}/o{0}.history", k + 1))).unwrap();
+        site.start(k);
+    }
+    until_ok("each task has its event", || {
+        let page = site.client(0).get("events?what=submitted&limit=1000");
+        let events = page["events"].as_array().unwrap().iter();
+        let mut tasks = Vec::from_iter(events.map(|event| event["task"].as_str().unwrap()));
+        tasks.sort_unstable();
+        tasks.iter().eq(&names).then_some(()).ok_or(tasks.len())
+    });
+}
+
+#[test]
 fn cursors_reach_into_the_encrypted_archive_and_a_replaced_orchestrator_adds_no_event() {
     const TASKS: usize = 3_000;
     let keys = folder("months-keys").join("keys");
