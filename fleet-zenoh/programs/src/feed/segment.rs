@@ -30,9 +30,14 @@ pub(super) struct Head {
 /// A hash of an event's id, and its [`Span`] in whole seconds, rounded outwards. The index has these in their order, big-endian.
 type Key = (u64, u32, u32);
 
+/// An orchestrator has the index of each segment in memory, so an event takes only 10 bytes here.
 pub(super) struct Index {
     pub(super) head: Head,
-    keys: Vec<Key>,
+    /// In their order.
+    hashes: Vec<u64>,
+    /// For each hash, the place of its span. Many events have the same one.
+    places: Vec<u16>,
+    spans: Vec<(u32, u32)>,
 }
 
 pub(super) fn hash(id: &str) -> u64 {
@@ -65,26 +70,47 @@ impl Index {
             head.since = head.until;
         }
         keys.sort_unstable();
-        keys.shrink_to_fit();
-        Index { head, keys }
+        Index::of(head, &keys).expect("a segment has a few thousand entries")
+    }
+
+    /// `None` if the `keys` have too many different spans.
+    fn of(head: Head, keys: &[Key]) -> Option<Self> {
+        let spans = Vec::from_iter(BTreeSet::from_iter(keys.iter().map(|key| (key.1, key.2))));
+        let place = |key: &Key| spans.partition_point(|span| *span < (key.1, key.2)) as u16;
+        (spans.len() <= usize::from(u16::MAX)).then(|| Index {
+            head,
+            hashes: keys.iter().map(|key| key.0).collect(),
+            places: keys.iter().map(place).collect(),
+            spans: spans.clone(),
+        })
+    }
+
+    fn keys_from(&self, first: usize) -> impl Iterator<Item = Key> {
+        (first..self.hashes.len()).map(|k| {
+            let (from, at) = self.spans[usize::from(self.places[k])];
+            (self.hashes[k], from, at)
+        })
     }
 
     /// The spans of the events whose id has this `hash`.
     pub(super) fn spans(&self, hash: u64) -> impl Iterator<Item = Span> {
-        let keys = &self.keys[self.keys.partition_point(|key| key.0 < hash)..];
-        keys.iter()
-            .take_while(move |key| key.0 == hash)
-            .map(|(_, from, at)| Span {
-                from: if *from == 0 { f64::MIN } else { f64::from(*from) },
-                at: f64::from(*at),
-            })
+        // Hashes are spread evenly, so the place is near this guess. A binary search would wait for memory at each step.
+        let guess = ((u128::from(hash) * self.hashes.len() as u128) >> 64) as usize;
+        let (below, above) = self.hashes.split_at(guess);
+        let back = below.iter().rev().take_while(|it| **it >= hash).count();
+        let first = guess - back + above.iter().take_while(|it| **it < hash).count();
+        let count = self.hashes[first..].iter().take_while(|it| **it == hash).count();
+        self.keys_from(first).take(count).map(|(_, from, at)| Span {
+            from: if from == 0 { f64::MIN } else { f64::from(from) },
+            at: f64::from(at),
+        })
     }
 
     pub(super) fn encode(&self) -> Vec<u8> {
         let mut bytes = serde_json::to_vec(&self.head).expect("plain data");
         bytes.push(b'\n');
-        for (hash, from, at) in &self.keys {
-            bytes.extend((u128::from(*hash) << 64 | u128::from(*from) << 32 | u128::from(*at)).to_be_bytes());
+        for (hash, from, at) in self.keys_from(0) {
+            bytes.extend((u128::from(hash) << 64 | u128::from(from) << 32 | u128::from(at)).to_be_bytes());
         }
         bytes
     }
@@ -97,8 +123,8 @@ impl Index {
             let bits = u128::from_be_bytes(*bytes);
             ((bits >> 64) as u64, (bits >> 32) as u32, bits as u32)
         };
-        let keys = keys.iter().map(key).collect();
-        (head.format == FORMAT && rest.is_empty()).then_some(Index { head, keys })
+        let keys = Vec::from_iter(keys.iter().map(key));
+        Index::of(head, &keys).filter(|index| index.head.format == FORMAT && rest.is_empty())
     }
 }
 
@@ -148,5 +174,31 @@ impl Rows {
         lines
             .filter(move |line| may_match(line))
             .map(|line| serde_json::from_str(line).ok())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use super::*;
+    use crate::feed::stored::tests::{DAY, event};
+
+    #[test]
+    fn an_index_finds_the_spans_of_each_event_and_of_no_other() {
+        let id = |k: u64| format!("task-{}", k % 2_500);
+        let at = |k: u64| 1e6 + (k / 7) as f64;
+        let row = |k| Row(1, k + 1, Arc::new(event(&id(k), "done", at(k))), Some(Vec::new()));
+        let rows = Vec::from_iter((0..3_000).map(row));
+        let written = Index::new(Cursor::default(), &rows, DAY).encode();
+        let index = Index::decode(&written).unwrap();
+        assert_eq!(index.encode(), written);
+        for k in 0..2_500 {
+            let times =
+                |what| Vec::from_iter(index.spans(hash(&format!("{} {what}", id(k)))).map(|it| it.at));
+            assert_eq!(times("done"), Vec::from_iter((k..3_000).step_by(2_500).map(at)));
+            assert!(times("failed").is_empty());
+        }
+        assert_eq!([0, u64::MAX].map(|hash| index.spans(hash).count()), [0, 0]);
     }
 }
