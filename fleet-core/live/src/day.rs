@@ -83,11 +83,18 @@ impl Tally {
         let looked = self.looked.replace(utc).unwrap_or(utc);
         let mut period = self.day.periods.remove(&start_of_period(utc)).unwrap_or_default();
         let mut active = Vec::new();
-        for record in node.records() {
+        let is_new = |record: &TaskRecord| looked < record.submitted && record.submitted <= utc;
+        let is_old = |record: &&TaskRecord| record.state.phase.is_terminal() && !is_new(record);
+        // Nearly all records are old ones. To ask each of them for its id would take most of the time.
+        let ended = self
+            .active
+            .keys()
+            .filter_map(|id| node.record(*id))
+            .filter(is_old);
+        for record in node.records().filter(|record| !is_old(record)).chain(ended) {
             let (id, phase) = (record.task.id(), &record.state.phase);
-            let is_new = looked < record.submitted && record.submitted <= utc;
             let had_begun = self.active.get(&id).copied();
-            if let Some(had_begun) = had_begun.or(is_new.then_some(false)) {
+            if let Some(had_begun) = had_begun.or(is_new(record).then_some(false)) {
                 period.count_task(record, had_begun, utc);
             }
             if !phase.is_terminal() {

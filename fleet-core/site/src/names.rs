@@ -26,7 +26,7 @@ mod table;
 use std::ops::Range;
 
 use fleet_core::{Invalid, NodeId, RobotId, Task, TaskId};
-pub use sources::{keep, load, note_event, note_node, note_task, save};
+pub use sources::{keep, load, note_event, note_node, note_present, note_task, save};
 use table::table;
 
 /// Characters of a name at most.

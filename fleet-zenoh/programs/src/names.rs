@@ -3,7 +3,7 @@
 use fleet_core::NodeId;
 pub use fleet_site::names::{NameError, id, name, node, readable, robot, task};
 pub(crate) use fleet_site::names::{
-    for_people, json, keep, load, means_nothing, note_event, note_node, save, shown, task_id,
+    for_people, json, keep, load, means_nothing, note_event, note_node, note_present, save, shown, task_id,
 };
 use fleet_zenoh::certs::Role;
 

@@ -37,11 +37,17 @@ pub fn note_event(event: &Event, node: &Node) {
     }
 }
 
-/// Notes the names that `node` still needs, so that newer ones do not push them out. Call this every few seconds.
+/// Notes the names that `node` still needs, so that newer ones do not push them out. Call this about once a minute.
 pub fn note_node(node: &Node) {
-    node.records()
-        .take(NOTED / 2)
-        .for_each(|record| note_task(&record.task));
+    let ended = node.records().filter(|record| record.state.phase.is_terminal());
+    ended.take(NOTED / 2).for_each(|record| note_task(&record.task));
+    note_present(node);
+}
+
+/// Like [`note_node`], but without the tasks that have ended, which are most. Call this every few seconds.
+pub fn note_present(node: &Node) {
+    let open = node.records().filter(|record| !record.state.phase.is_terminal());
+    open.take(NOTED / 2).for_each(|record| note_task(&record.task));
     let robots = node.members().map(|member| member.robot().id().node());
     for node in robots.chain(node.config().witnesses.iter().copied()) {
         keep_id(node.uuid().as_u128());

@@ -10,8 +10,10 @@ use tracing::warn;
 
 use crate::names;
 
-/// Time between two looks at the names in the node.
+/// Time between two looks at the node's robots and open tasks.
 const NOTE: Duration = Duration::from_secs(2);
+/// Time between two looks at its ended tasks. They are many, and bring no new names.
+const NOTE_ENDED: Duration = Duration::from_secs(60);
 /// Time between two writes at least.
 const SAVE: Duration = Duration::from_millis(250);
 
@@ -21,6 +23,7 @@ pub(super) struct NameFile {
     saved: u64,
     fails: bool,
     next_note: Instant,
+    next_note_ended: Instant,
     next_save: Instant,
 }
 
@@ -34,6 +37,7 @@ impl NameFile {
             saved: 0,
             fails: false,
             next_note: now,
+            next_note_ended: now,
             next_save: now,
         }
     }
@@ -44,7 +48,11 @@ impl NameFile {
         if now >= self.next_note {
             self.next_note = now + NOTE;
             // If the node is too busy, the next look does it.
-            let _ = node.post(|turn| names::note_node(turn.node));
+            if now < self.next_note_ended {
+                let _ = node.post(|turn| names::note_present(turn.node));
+            } else if node.post(|turn| names::note_node(turn.node)).is_ok() {
+                self.next_note_ended = now + NOTE_ENDED;
+            }
         }
         if now >= self.next_save {
             self.next_save = now + SAVE;
