@@ -1,6 +1,6 @@
 //! The latest auctions, which an orchestrator remembers to explain them.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::BTreeMap;
 
 use fleet_core::output::Awarded;
 use fleet_core::{Decline, Event, Holdup, OwnTerm, RobotId, TaskId};
@@ -11,9 +11,11 @@ const BYTES: usize = 8 << 20;
 /// How tasks came to their robots, or did not.
 #[derive(Default)]
 pub(super) struct Auctions {
-    by_task: BTreeMap<TaskId, Box<Auction>>,
-    /// The same tasks, in the order of their latest news.
-    order: VecDeque<TaskId>,
+    /// Each with the number of its latest news.
+    by_task: BTreeMap<TaskId, (u64, Box<Auction>)>,
+    /// The same tasks, by that number.
+    order: BTreeMap<u64, TaskId>,
+    news: u64,
     bytes: usize,
 }
 
@@ -39,7 +41,7 @@ impl Auction {
 
 impl Auctions {
     pub(super) fn get(&self, task: TaskId) -> Option<&Auction> {
-        self.by_task.get(&task).map(Box::as_ref)
+        self.by_task.get(&task).map(|(_, auction)| &**auction)
     }
 
     pub(super) fn note(&mut self, event: &Event) {
@@ -58,21 +60,20 @@ impl Auctions {
     }
 
     fn change(&mut self, task: TaskId, change: impl FnOnce(&mut Auction)) {
-        if let Some(known) = self.by_task.get(&task) {
+        if let Some((news, known)) = self.by_task.get(&task) {
             self.bytes -= known.bytes();
-            // From the back, since most news are of a recent auction.
-            if let Some(place) = self.order.iter().rposition(|it| *it == task) {
-                self.order.remove(place);
-            }
+            self.order.remove(news);
         }
-        self.order.push_back(task);
-        let auction = self.by_task.entry(task).or_default();
+        self.news += 1;
+        self.order.insert(self.news, task);
+        let (news, auction) = self.by_task.entry(task).or_default();
+        *news = self.news;
         change(auction);
         self.bytes += auction.bytes();
         while self.bytes > BYTES
-            && let Some(oldest) = self.order.pop_front()
+            && let Some((_, oldest)) = self.order.pop_first()
         {
-            self.bytes -= self.by_task.remove(&oldest).map_or(0, |it| it.bytes());
+            self.bytes -= self.by_task.remove(&oldest).map_or(0, |(_, it)| it.bytes());
         }
     }
 }
