@@ -87,6 +87,13 @@ pub struct Slot {
     pub number: u32,
 }
 
+impl Slot {
+    /// Its bit in a set of the slots of its resource.
+    pub(crate) fn bit(&self) -> u64 {
+        1u64.checked_shl(self.number).unwrap_or(0)
+    }
+}
+
 /// The slots that a robot holds together.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 pub struct Grant {

@@ -138,7 +138,7 @@ impl Presence {
         for slot in &grant.slots {
             let mark = self.marks.entry(slot.resource.clone()).or_default();
             mark.stamp = mark.stamp.max(stamp).max(self.reported);
-            mark.slots |= 1u64.checked_shl(slot.number).unwrap_or(0);
+            mark.slots |= slot.bit();
         }
     }
 

@@ -51,7 +51,7 @@ impl<'a> Vacancies<'a> {
 
     pub(super) fn remove(&mut self, slot: &Slot) {
         if let Some(row) = self.0.get_mut(slot.resource.as_str()) {
-            row.open &= !1u64.checked_shl(slot.number).unwrap_or(0);
+            row.open &= !slot.bit();
         }
     }
 

@@ -15,7 +15,7 @@ pub(super) struct ClaimedSlots(SortedMap<String, u64>);
 impl ClaimedSlots {
     pub(super) fn add(&mut self, slot: &Slot) {
         if let Some(bits) = self.0.get_mut(&slot.resource) {
-            *bits |= 1u64.checked_shl(slot.number).unwrap_or(0);
+            *bits |= slot.bit();
         }
     }
 

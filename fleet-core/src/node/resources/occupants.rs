@@ -232,13 +232,15 @@ impl Occupants {
         names
     }
 
-    /// Asks the robots that keep several slots of a resource which of them they have claimed.
-    fn ask_for_slots(&mut self, coordinator: &Coordinator, register: &Register, cx: &mut Context<'_>) {
-        if cx.now.time < self.next_slot_question {
-            return;
-        }
-        let crowding = self.occupancy.occupants().filter(Occupant::keeps_several_slots);
-        for robot in crowding.map(|it| it.robot) {
+    /// Asks these `robots` which slots they have claimed.
+    fn ask_for_slots(
+        &mut self,
+        robots: &[NodeId],
+        coordinator: &Coordinator,
+        register: &Register,
+        cx: &mut Context<'_>,
+    ) {
+        for robot in robots.iter().copied() {
             let member = coordinator.member(robot.robot());
             let features = member.and_then(|member| register.features(robot, member.boot()));
             if features.is_none_or(|features| features.has(Features::SLOTS)) {
@@ -256,15 +258,15 @@ impl Occupants {
         register: &Register,
         cx: &mut Context<'_>,
     ) {
-        self.ask_for_slots(coordinator, register, cx);
         let (now, config, me) = (cx.now.time, cx.config, coordinator.witness().id());
-        let is_lapsed = |it: &Occupant<'_>| !table.has_leased(it.robot, it.resource, now);
-        let lapsed: SortedSet<_> = self
-            .occupancy
-            .occupants()
-            .filter(is_lapsed)
-            .map(|it| it.robot)
-            .collect();
+        let (mut lapsed, mut crowding) = (SortedSet::new(), Vec::new());
+        for it in self.occupancy.occupants() {
+            lapsed.extend((!table.has_leased(it.robot, it.resource, now)).then_some(it.robot));
+            crowding.extend(it.keeps_several_slots().then_some(it.robot));
+        }
+        if now >= self.next_slot_question {
+            self.ask_for_slots(&crowding, coordinator, register, cx);
+        }
         for (robot, contact) in &mut self.contacts {
             contact.lapsed = contact.lapsed.filter(|_| lapsed.contains(robot));
         }
