@@ -257,6 +257,20 @@ impl Witness {
         }
     }
 
+    /// Whether it was ever told the time. Until then it has only what it has read from its journal.
+    pub(crate) const fn has_begun(&self) -> bool {
+        self.born.is_some()
+    }
+
+    /// Takes what `other` has read from its journal. Neither may have [begun](Self::has_begun).
+    pub(crate) fn take_over(&mut self, other: Witness) {
+        debug_assert!(!self.has_begun() && !other.has_begun());
+        (self.ledger, self.uptime, self.log) = (other.ledger, other.uptime, other.log);
+        (self.ended, self.tombstones, self.leaving) = (other.ended, other.tombstones, other.leaving);
+        self.recovery = other.recovery.map(|_| Recovery::default());
+        self.is_journal_empty = false;
+    }
+
     /// Returns all that the witness must remember, as the entries of a new journal.
     pub fn memory(&self) -> impl Iterator<Item = Entry> + '_ {
         // One of the two, so that a journal is never empty, which after a restart would mean that it is lost.

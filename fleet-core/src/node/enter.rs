@@ -118,7 +118,7 @@ impl Node {
     /// Returns the witnesses that have not answered this node yet. Empty if the node does not [ask](Self::joining).
     pub fn unanswered(&self) -> impl Iterator<Item = NodeId> + '_ {
         let silent = self.gate.silent(&self.config, self.id);
-        silent.filter(|_| self.gate.asks())
+        silent.filter(|witness| self.gate.asks() && !self.gate.was_answered_by(*witness))
     }
 
     /// Whether this witness does not know all that the fleet has agreed on: it has lost its memory, or never took part.
@@ -321,7 +321,7 @@ impl Node {
                 self.gate.wake(now, &self.config);
             }
             let robots = self.coordinator.as_ref().map_or(0, Coordinator::robots);
-            self.gate.ask_again(now, robots);
+            self.gate.ask_again(now, robots, &self.config);
         }
     }
 
@@ -420,7 +420,11 @@ impl Node {
         if self.extensions.observer.is_some() {
             self.coordinator = Some(Coordinator::new(self.id, boot, config));
         } else if config.is_witness(self.id) {
-            let mut coordinator = self.remembered();
+            let is_unused = |it: &mut Coordinator| self.remembers && !it.witness().has_begun();
+            let mut coordinator = match self.coordinator.take_if(is_unused) {
+                Some(unused) => unused.hand_on(boot, config),
+                None => self.remembered(),
+            };
             coordinator.ask_robots();
             self.coordinator = Some(coordinator);
         }

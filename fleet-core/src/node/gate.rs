@@ -19,7 +19,7 @@ use crate::ids::NodeId;
 use crate::message::{Admission, Introduction, Setting};
 use crate::output::Outside;
 use crate::planted::{self, Bug};
-use crate::sorted::SortedMap;
+use crate::sorted::{SortedMap, SortedSet};
 use crate::time::Time;
 
 /// A robot waits this many times as long as usual for witnesses that are at the gate themselves: some may be kept out for
@@ -91,6 +91,8 @@ pub(super) struct Gate {
     /// Whether no earlier build is known to be in the fleet.
     pub(super) are_all_current: bool,
     answers: SortedMap<NodeId, (Time, Admission)>,
+    /// The witnesses that had answered before it asked again.
+    answered: SortedSet<NodeId>,
     /// Why it stays outside, as it was last told.
     pub(super) told: Option<Outside>,
 }
@@ -122,6 +124,7 @@ impl Gate {
             register: Register::new(),
             are_all_current: false,
             answers: SortedMap::new(),
+            answered: SortedSet::new(),
             told: None,
         }
     }
@@ -172,7 +175,8 @@ impl Gate {
     }
 
     /// It asks the others, `robots` among them, whether it still has its place.
-    pub(super) fn ask_again(&mut self, now: Time, robots: usize) {
+    pub(super) fn ask_again(&mut self, now: Time, robots: usize, config: &Config) {
+        self.answered.extend(self.heard(config));
         (self.unsure, self.calm) = (Some(robots), Some(now));
         (self.next, self.next_round) = (now, now);
         self.answers.clear();
@@ -243,6 +247,11 @@ impl Gate {
     pub(super) fn silent<'a>(&'a self, config: &'a Config, me: NodeId) -> impl Iterator<Item = NodeId> + 'a {
         let witnesses = config.witnesses.iter().chain(&config.successors).copied();
         witnesses.filter(move |witness| *witness != me && !self.answers.contains_key(witness))
+    }
+
+    /// Whether `witness` had answered before this process asked again.
+    pub(super) fn was_answered_by(&self, witness: NodeId) -> bool {
+        self.answered.contains(&witness)
     }
 
     /// Another process introduces itself to this one, which has been started `boot` times.

@@ -155,6 +155,19 @@ fn an_ended_task_is_forgotten_after_the_same_working_time_whatever_the_nights() 
 }
 
 #[test]
+fn a_witness_that_joins_after_a_restart_does_not_copy_its_tasks() {
+    let mut works = Works::new(3);
+    works.submit(0, 1);
+    works.night(DAY);
+    let address = |works: &mut Works| std::ptr::from_ref(works.node(0).record(task_id(1)).unwrap());
+    let before = address(&mut works);
+    assert!(!works.node(0).is_ready());
+    works.site.run(10.0);
+    assert!(works.node(0).is_ready());
+    assert_eq!(address(&mut works), before);
+}
+
+#[test]
 fn a_calendar_that_leaps_forgets_nothing_and_leaves_nobody_behind() {
     let mut works = Works::new(3);
     works.submit(0, 1);

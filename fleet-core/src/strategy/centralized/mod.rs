@@ -160,12 +160,29 @@ impl Coordinator {
     pub(crate) fn recover(&mut self, entries: Vec<ledger::Entry>, config: &Config) {
         let facts = &mut self.facts;
         facts.services = Services::replay(&entries);
-        self.timers.set(Time::ZERO, Timer::Services);
-        self.timers.set(Time::ZERO, Timer::Commitments);
         let (me, boot) = (facts.witness.id(), facts.witness.boot());
         (facts.commitments, facts.witness) = ledger::Commitments::replay(entries, |entries| {
             Witness::recovered(me, boot, config.rules(), entries)
         });
+        self.take_stock(config);
+    }
+
+    /// A new coordinator with what this one has recovered, if its witness has not [begun](Witness::has_begun). To recover
+    /// that again from [`memory`](Self::memory) would put all tasks into memory twice.
+    pub(crate) fn hand_on(self, boot: u32, config: &Config) -> Self {
+        let mut next = Coordinator::new(self.facts.witness.id(), boot, config);
+        next.facts.services = Services::replay(&Vec::from_iter(self.facts.services.memory()));
+        next.facts.commitments = self.facts.commitments;
+        next.facts.witness.take_over(self.facts.witness);
+        next.take_stock(config);
+        next
+    }
+
+    /// Derives the rest from what was recovered.
+    fn take_stock(&mut self, config: &Config) {
+        self.timers.set(Time::ZERO, Timer::Services);
+        self.timers.set(Time::ZERO, Timer::Commitments);
+        let facts = &mut self.facts;
         facts.witness.set_frame_limit(config.limits.frame);
         facts
             .witness

@@ -56,7 +56,7 @@ def run(folder: Path, deliveries: int, orchestrators: int, robots: int) -> None:
         restarted, start = (fleet.megabytes("o1", key) for key in ["VmRSS", "VmHWM"])
         print(f"the first cursor reads {loads} loads. Since the restart: {restarted:.0f} MB, and {start:.0f} at its peak")
     assert loads == 2 * deliveries
-    assert max(peak, restarted) <= MOST, f"{max(peak, restarted):.0f} MB are more than {MOST}"
+    assert max(peak, start) <= MOST, f"{max(peak, start):.0f} MB are more than {MOST}"
 
 
 if __name__ == "__main__":
