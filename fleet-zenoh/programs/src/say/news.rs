@@ -120,6 +120,13 @@ impl Teller {
                 "orders to go on",
                 format!("{me} may move again, as people ordered"),
             ),
+            Event::LeftBehind(witness) if *witness == turn.node.id() => line(
+                Level::INFO,
+                "news of the witnesses",
+                format!(
+                    "{me} has been away for longer than timing.remember: it gets its tasks anew from the others"
+                ),
+            ),
             Event::Witnesses(_) | Event::MajorityLost(_) | Event::LeftBehind(_) | Event::LinkTooNarrow => {
                 about_witnesses(event).and_then(|(needs_person, text)| {
                     let level = if needs_person { Level::ERROR } else { Level::INFO };
