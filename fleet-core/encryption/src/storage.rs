@@ -90,25 +90,24 @@ impl<S: Storage> Storage for Encrypted<S> {
 
     fn replace(&mut self, content: &[u8]) -> Result<(), Self::Error> {
         self.replace_in_parts(&mut std::iter::once(Some(content.to_vec())))
+            .map(drop)
     }
 
     fn replace_in_parts(
         &mut self,
         parts: &mut dyn Iterator<Item = Option<Vec<u8>>>,
-    ) -> Result<(), Self::Error> {
+    ) -> Result<bool, Self::Error> {
         let mut encryptor = Encryptor::new(&self.keys, Kind::Journal)?;
-        let (before, mut is_called_off) = (self.encryptor.take(), false);
-        let mut records = parts.map(|part| {
-            is_called_off |= part.is_none();
-            Some(encryptor.encrypt(&part?)).filter(|_| !is_too_long(&encryptor))
-        });
+        let before = self.encryptor.take();
+        let mut records =
+            parts.map(|part| Some(encryptor.encrypt(&part?)).filter(|_| !is_too_long(&encryptor)));
         let replaced = self.storage.replace_in_parts(&mut records);
-        replaced.map_err(StorageError::Storage)?;
+        let is_replaced = replaced.map_err(StorageError::Storage)?;
         if is_too_long(&encryptor) {
             return Err(StorageError::NeedsCompaction);
         }
-        self.encryptor = if is_called_off { before } else { Some(encryptor) };
-        Ok(())
+        self.encryptor = if is_replaced { Some(encryptor) } else { before };
+        Ok(is_replaced)
     }
 }
 

@@ -109,21 +109,22 @@ impl Storage for FileStorage {
 
     fn replace(&mut self, content: &[u8]) -> Result<(), FileError> {
         self.replace_in_parts(&mut core::iter::once(Some(content.to_vec())))
+            .map(drop)
     }
 
     fn replace_in_parts(
         &mut self,
         parts: &mut dyn Iterator<Item = Option<Vec<u8>>>,
-    ) -> Result<(), FileError> {
+    ) -> Result<bool, FileError> {
         let new = beside(&self.path, ".new");
         match self.write_new(&new, parts) {
             Ok(Some(file)) => self.file = file,
             unfinished => {
                 let _ = remove(&new); // gives back its room; the next replacement tries again
-                return unfinished.map(drop);
+                return unfinished.map(|_| false);
             }
         }
-        sync_folder(&self.path)
+        sync_folder(&self.path).map(|()| true)
     }
 }
 

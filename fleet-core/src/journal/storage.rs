@@ -36,7 +36,7 @@ pub trait Storage {
     fn replace(&mut self, content: &[u8]) -> Result<(), Self::Error>;
 
     /// Like [`replace`](Self::replace), for content that comes in `parts`. A part that is `None` calls the replacement
-    /// off: the storage keeps its bytes, and this returns `Ok`.
+    /// off: the storage keeps its bytes. Returns whether the bytes were replaced.
     ///
     /// The default joins the parts in memory. A storage that writes each part at once saves that memory.
     ///
@@ -45,13 +45,13 @@ pub trait Storage {
     fn replace_in_parts(
         &mut self,
         parts: &mut dyn Iterator<Item = Option<Vec<u8>>>,
-    ) -> Result<(), Self::Error> {
+    ) -> Result<bool, Self::Error> {
         let mut content = Vec::new();
         for part in parts {
-            let Some(mut part) = part else { return Ok(()) };
+            let Some(mut part) = part else { return Ok(false) };
             content.append(&mut part);
         }
-        self.replace(&content)
+        self.replace(&content).map(|()| true)
     }
 
     /// Returns whether syncs have been slow of late, so that another witness should lead. `None` if the storage does not
@@ -83,7 +83,7 @@ impl<S: Storage + ?Sized> Storage for &mut S {
     fn replace_in_parts(
         &mut self,
         parts: &mut dyn Iterator<Item = Option<Vec<u8>>>,
-    ) -> Result<(), Self::Error> {
+    ) -> Result<bool, Self::Error> {
         (**self).replace_in_parts(parts)
     }
 

@@ -22,12 +22,18 @@ fn check(mut storage: impl Storage) {
     }
     let mut replace = |parts: [Option<&[u8]>; 3]| {
         let mut parts = parts.into_iter().map(|part| part.map(Vec::from));
-        storage.replace_in_parts(&mut parts).expect("works");
+        let is_replaced = storage.replace_in_parts(&mut parts).expect("works");
         storage.append(b"!").expect("works");
-        storage.read().expect("works")
+        (is_replaced, storage.read().expect("works"))
     };
-    assert_eq!(replace([Some(b"ab"), Some(b""), Some(b"c")]), b"abc!");
-    assert_eq!(replace([Some(b"de"), None, Some(b"f")]), b"abc!!");
+    assert_eq!(
+        replace([Some(b"ab"), Some(b""), Some(b"c")]),
+        (true, b"abc!".to_vec())
+    );
+    assert_eq!(
+        replace([Some(b"de"), None, Some(b"f")]),
+        (false, b"abc!!".to_vec())
+    );
 }
 
 #[test]

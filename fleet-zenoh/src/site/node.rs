@@ -97,11 +97,9 @@ impl Storage for Disk {
     fn replace_in_parts(
         &mut self,
         parts: &mut dyn Iterator<Item = Option<Vec<u8>>>,
-    ) -> Result<(), FileError> {
-        let mut is_called_off = false;
-        let mut parts = parts.inspect(|part| is_called_off |= part.is_none());
-        match self.watch.watch(|| self.storage.replace_in_parts(&mut parts)) {
-            Ok(()) if is_called_off => Ok(()), // this has mended no earlier failure
+    ) -> Result<bool, FileError> {
+        match self.watch.watch(|| self.storage.replace_in_parts(parts)) {
+            Ok(false) => Ok(false), // this has mended no earlier failure
             result => self.note_write(result),
         }
     }
