@@ -127,7 +127,7 @@ impl Commitments {
 
     /// All from the task `first` on, in the order of their keys.
     pub(crate) fn all_from(&self, first: Option<TaskId>) -> impl Iterator<Item = &Commitment> {
-        let key = (first, RobotId::default(), UtcTime::from_micros(i64::MIN));
+        let key = first_key(first);
         let mut over = self.over_from(key).peekable();
         let mut open = self
             .open
@@ -167,14 +167,14 @@ impl Commitments {
     pub(crate) fn of_task(&self, task: TaskId) -> impl Iterator<Item = &Commitment> {
         let from = self
             .open
-            .range(first_key(task)..)
+            .range(first_key(Some(task))..)
             .map(|(_, open)| &open.commitment);
         from.take_while(move |commitment| commitment.task() == Some(task))
     }
 
     /// Those of `task` that a person, or the end of the task, has released.
     pub(crate) fn released(&self, task: TaskId) -> impl Iterator<Item = &Commitment> {
-        let over = self.over_from(first_key(task));
+        let over = self.over_from(first_key(Some(task)));
         let over = over.take_while(move |over| over.task() == Some(task));
         self.of_task(task).chain(over).filter(|one| one.is_released)
     }
@@ -282,8 +282,8 @@ impl Commitments {
     }
 }
 
-fn first_key(task: TaskId) -> Key {
-    (Some(task), RobotId::default(), UtcTime::from_micros(i64::MIN))
+fn first_key(task: Option<TaskId>) -> Key {
+    (task, RobotId::default(), UtcTime::from_micros(i64::MIN))
 }
 
 #[cfg(test)]
