@@ -5,6 +5,7 @@
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
+use fleet_core::Node;
 use fleet_zenoh::Handle;
 use tracing::warn;
 
@@ -28,16 +29,17 @@ pub(super) struct NameFile {
 }
 
 impl NameFile {
-    /// Reads the names that the orchestrator `name` has written into the folder `data`.
-    pub(super) fn open(data: &Path, name: &str) -> Self {
+    /// Reads the names that the orchestrator `name` has written into the folder `data`, and notes those that its `node` needs.
+    pub(super) fn open(data: &Path, name: &str, node: &Node) -> Self {
         let (path, now) = (data.join(format!("{name}.names")), Instant::now());
         names::load(&path);
+        names::note_node(node);
         NameFile {
             path,
             saved: 0,
             fails: false,
             next_note: now,
-            next_note_ended: now,
+            next_note_ended: now + NOTE_ENDED,
             next_save: now,
         }
     }

@@ -88,8 +88,7 @@ pub(super) fn open(
         node.manage_witnesses(succession.never_this_robot());
     }
     node.set_map(map::hash(map));
-    let kept_names = NameFile::open(&settings.data, &name);
-    names::note_node(&node);
+    let kept_names = NameFile::open(&settings.data, &name, &node);
 
     let path = settings.data.join(format!("{name}.audit.jsonl"));
     let audit = Audit::open(&path, Keep::default()).map_err(|error| format!("data: {error}"))?;
