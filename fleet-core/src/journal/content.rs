@@ -91,7 +91,8 @@ pub(super) fn read<E>(mut journal: Vec<u8>) -> Result<Content, OpenError<E>> {
         return Err(OpenError::Damaged { offset: at as u64 });
     }
     content.torn = journal.len() - at;
-    // From the end, so that the journal shrinks while its entries are copied, and is never in memory twice.
+    // From the end, so that the journal shrinks while its entries are copied. An allocator that shrinks in place, as
+    // glibc's does, then never holds it twice.
     content.entries.reserve_exact(places.len());
     for place in places.into_iter().rev() {
         let start = place + 4;
