@@ -20,6 +20,7 @@ mod alone;
 mod attach;
 mod body;
 mod body_view;
+mod calm;
 mod case;
 mod channel;
 mod client;

@@ -6,7 +6,7 @@ use super::happening::{Happening, Observer};
 use super::human_error::Astray;
 use super::invariants::{Invariants, Violation};
 use super::mishap::{DiskFault, Trouble, Wish};
-use super::network::{Direction, Faults, Topology};
+use super::network::Direction;
 use super::setup::SetupError;
 use super::storm::Storm;
 use super::world::Sim;
@@ -222,8 +222,7 @@ fn run(
     sim.plan_safety_faults(storm);
     for (until, calm) in [(storm.calm(), false), (storm.end(), true)] {
         if calm {
-            let _ = sim.set_faults(Faults::default());
-            let _ = sim.set_topology(Topology::Full);
+            sim.begin_calm(&mut watch);
         }
         while !sim.is_over() && sim.step(until, &mut watch) {
             if let Some(violation) = watch.look(&sim) {

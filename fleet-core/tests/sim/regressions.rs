@@ -270,3 +270,18 @@ fn copies_of_all_folders_keep_their_tasks_although_old_frames_still_arrive() {
         .order(80.0, Wish::Drain(robot(1), None))
         .keeps_the_promises();
 }
+
+/// L5: W1 dies before or while it restores W3, so W2 alone has a memory. The fleet needs a person, who starts W1 again.
+#[test]
+fn a_witness_that_was_left_behind_is_restored_when_the_lost_one_is_back() {
+    for death in [70.0, 83.0] {
+        Script::new(Centralized, &[W1, W2, W3])
+            .config(|config| (config.keep, config.remember) = (secs(1.0), secs(30.0)))
+            .robot(1, (0.0, 0.0), 1.0)
+            .task(0.0, 1, &[(0.0, 0.0, 5.0)])
+            .cut(2.0, 78.0, &[W3], Direction::Both)
+            .task(65.0, 2, &[(0.0, 0.0, 30.0)])
+            .kill(death, W1)
+            .keeps_the_promises();
+    }
+}

@@ -18,7 +18,6 @@ use crate::sim::draw::{Random, time};
 use crate::sim::energy;
 use crate::sim::happening::{Happening, Observer};
 use crate::sim::invariants::{Invariants, Violation};
-use crate::sim::network::{Faults, Topology};
 use crate::sim::storm::{LAST, Scale, Storm};
 use crate::sim::trial::{Case, Coverage, Parts, Verdict};
 use crate::sim::world::Sim;
@@ -502,8 +501,7 @@ impl Watch<'_> {
                 }
             }
             Incident::Calm => {
-                let _ = sim.set_faults(Faults::default());
-                let _ = sim.set_topology(Topology::Full);
+                sim.begin_calm(self);
                 sim.delay_steps(0.0, Duration::ZERO, Duration::ZERO);
             }
         }

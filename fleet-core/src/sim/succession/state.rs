@@ -81,9 +81,18 @@ impl Sim {
         state.editions.insert(edition.number, edition.clone());
     }
 
-    /// A witness without memory needs all others. It may be a successor that has restarted before it had learnt from them.
+    /// The witnesses that a running witness has left behind.
+    pub(in crate::sim) fn left_behind(&self) -> impl Iterator<Item = NodeId> + '_ {
+        let places = self.witnesses.iter().map(|slot| &self.slots[*slot]);
+        places
+            .filter(|place| place.up)
+            .flat_map(|place| place.node.left_behind())
+    }
+
+    /// A witness without memory needs all others. It may be a successor that has restarted before it had learnt from them,
+    /// or one that was left behind.
     /// If the rest has no majority, the fleet needs a person, who starts the lost witnesses again.
-    pub(super) fn restore_majority(&mut self, observer: &mut dyn Observer) {
+    pub(in crate::sim) fn restore_majority(&mut self, observer: &mut dyn Observer) {
         let latest = self.succession.editions.values().next_back();
         let edition = latest.cloned().unwrap_or_else(|| self.config.witness_set());
         let can_vote = |witness: NodeId| {
@@ -91,7 +100,8 @@ impl Sim {
             let node = &self.slots[slot].node;
             let is_newcomer =
                 !edition.witnesses.contains(&witness) && Some(node.boot()) == edition.offered_boot;
-            !self.floor.is_lost(slot) && (is_newcomer || !node.lacks_memory())
+            let is_behind = self.left_behind().any(|behind| behind == witness);
+            !self.floor.is_lost(slot) && !is_behind && (is_newcomer || !node.lacks_memory())
         };
         if edition.quorum().is_majority(can_vote) {
             return;

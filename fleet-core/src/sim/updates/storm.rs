@@ -9,7 +9,7 @@ use crate::robot::{Robot, RobotSpec};
 use crate::rollout::{Command, Group, OnFailure, Plan, Progress, Resume, Stage, Threshold};
 use crate::sim::draw::{Random, time};
 use crate::sim::trial::{Case, Coverage, Parts, Verdict};
-use crate::sim::{Faults, Invariants, Observer, Scale, Sim, Storm, Topology, Violation, Wish};
+use crate::sim::{Invariants, Observer, Scale, Sim, Storm, Violation, Wish};
 use crate::sorted::SortedSet;
 use crate::time::Time;
 
@@ -163,8 +163,7 @@ impl Trial {
             }
             self.decide(sim.now());
             if tick == storm.calm() {
-                let _ = sim.set_faults(Faults::default());
-                let _ = sim.set_topology(Topology::Full);
+                sim.begin_calm(tasks);
             }
             let has_ended = self.updates.stage().is_some_and(Stage::has_ended);
             if tick >= storm.calm() && has_ended && sim.is_over() && self.updates.unfinished(sim).is_none() {
