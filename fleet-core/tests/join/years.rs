@@ -277,6 +277,37 @@ fn a_witness_that_returns_with_an_empty_folder_or_beside_a_new_one_is_restored()
 }
 
 #[test]
+fn a_witness_that_is_lost_while_another_returns_can_be_replaced() {
+    for (lost, has_dropped) in [(0, false), (0, true), (1, false), (1, true)] {
+        let mut works = Works::without(3, 2);
+        works.submit(0, 3);
+        works.start(2);
+        for _ in 0..30_000 {
+            if works.has_dropped(2) == has_dropped {
+                break;
+            }
+            works.site.run(0.001);
+        }
+        works.stop(lost);
+        works.site.run(60.0);
+        assert_eq!(
+            (works.has_dropped(2), works.node(2).is_ready()),
+            (has_dropped, !has_dropped)
+        );
+        works.replace(lost);
+        works.site.run(60.0);
+        assert_eq!(works.phases(1), vec![None; 3]);
+        for task in [2, 3] {
+            assert_eq!(works.phases(task), vec![Some(Phase::Open); 3]);
+        }
+        works.stop(1 - lost);
+        works.site.run(5.0);
+        works.cancel(2, 2);
+        assert_eq!(works.phase(lost, 2), Some(Phase::Cancelled));
+    }
+}
+
+#[test]
 fn a_witness_without_memory_does_not_vouch_for_one_that_was_left_behind() {
     let mut works = Works::without(3, 2);
     works.stop(1);
