@@ -54,6 +54,11 @@ impl Document {
         &self.value
     }
 
+    /// Whether a write can have made this, or it stands for no document. Version 0 with a time would undo a write.
+    pub(crate) fn is_valid(&self) -> bool {
+        self.version() > 0 || self.stamp == Stamp::default()
+    }
+
     pub(crate) fn next(&self, value: Arc<[u8]>, writer: Epoch, now: UtcTime) -> Document {
         let stamp = Stamp {
             micros: now.as_micros().max(self.stamp.micros.saturating_add(1)),

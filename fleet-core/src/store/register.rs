@@ -44,6 +44,12 @@ impl Register {
     /// Returns whether `change` was new.
     pub(super) fn merge(&mut self, change: &DocumentChange) -> bool {
         match change {
+            // The readers of a document count on it to stay.
+            DocumentChange::Accepted(_, document) | DocumentChange::Committed(document)
+                if !document.is_valid() =>
+            {
+                return false;
+            }
             DocumentChange::Promised(ballot) if *ballot > self.promised => self.promised = *ballot,
             DocumentChange::Accepted(ballot, document) if *ballot > self.accepted.0 => {
                 self.promised = self.promised.max(*ballot);
@@ -74,5 +80,27 @@ impl Register {
     /// Returns the latest proposal, unless it is known to be committed or out of date.
     pub(super) fn undecided(&self) -> Option<&Document> {
         Some(&self.accepted.1).filter(|proposal| proposal.stamp > self.committed.stamp)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::ids::NodeId;
+    use crate::time::UtcTime;
+
+    #[test]
+    fn a_later_time_with_version_0_does_not_remove_a_document() {
+        let ballot = Epoch::ZERO.next(1, NodeId::from_u128(1));
+        let written = Document::default().next(b"one"[..].into(), ballot, UtcTime::from_secs(1));
+        let mut invalid = written.next(b"two"[..].into(), ballot, UtcTime::from_secs(2));
+        invalid.stamp.version = 0;
+        let mut register = Register::default();
+        assert!(register.merge(&DocumentChange::Committed(written.clone())));
+        assert!(!register.merge(&DocumentChange::Accepted(ballot, invalid.clone())));
+        assert!(!register.merge(&DocumentChange::Committed(invalid)));
+        assert_eq!((&register.committed, register.undecided()), (&written, None));
+        // A refused first write proposes the empty document.
+        assert!(register.merge(&DocumentChange::Accepted(ballot, Document::default())));
     }
 }
