@@ -15,6 +15,10 @@ enum Message {
     Ask(Stamp),
     Copy(NodeId, Presence),
     Copied(u32, NodeId, Presence),
+    AskVersion,
+    Version(u32, u64),
+    AskSlots,
+    Slots(Stamp, BTreeMap<String, u64>),
 }
 
 #[derive(Serialize, Deserialize)]
