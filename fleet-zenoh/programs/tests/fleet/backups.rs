@@ -4,6 +4,7 @@ use std::fs;
 use std::path::PathBuf;
 use std::process::Output;
 
+use fleet_deploy::answers;
 use serde_json::{Value, json};
 
 use crate::operator_errors::{says, start};
@@ -84,20 +85,25 @@ impl Site {
         assert!(output.status.success(), "{arguments:?}: {}", err(&output));
     }
 
-    /// Waits until each orchestrator is ready, and its number of open tasks is `tasks`.
+    /// Waits until the status of each orchestrator has been seen to fit.
     #[track_caller]
-    fn until_all_have(&self, tasks: usize) {
+    fn until_each(&self, what: &str, fits: impl Fn(&Value) -> bool) {
         let mut missing = NAMES.to_vec();
-        until_ok(&format!("all have {tasks} tasks"), || {
+        until_ok(what, || {
             let status: Vec<Value> =
                 serde_json::from_slice(&self.ctl(&["status"], "").stdout).unwrap_or_default();
-            for one in status
-                .iter()
-                .filter(|one| one["ready"] == true && one["tasks"]["open"] == tasks)
-            {
+            for one in status.iter().filter(|one| fits(one)) {
                 missing.retain(|name| one["orchestrator"] != *name);
             }
             missing.is_empty().then_some(()).ok_or(Value::from(status))
+        });
+    }
+
+    /// Waits until each orchestrator is ready, and its number of open tasks is `tasks`.
+    #[track_caller]
+    fn until_all_have(&self, tasks: usize) {
+        self.until_each(&format!("all have {tasks} tasks"), |one| {
+            one["ready"] == true && one["tasks"]["open"] == tasks
         });
     }
 
@@ -215,6 +221,8 @@ fn a_site_comes_back_from_one_backup_that_was_taken_while_it_ran() {
         let halt = site.trust("o2");
         site.start();
         site.until_all_have(TASKS);
+        // `resume` fails for a robot that has not reported since the start.
+        site.until_each("all hear the robot", |one| answers::alive(one) == 1);
         site.resume(&[halt]);
         site.succeeds(
             &["submit"],

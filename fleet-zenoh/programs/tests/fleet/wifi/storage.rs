@@ -3,6 +3,7 @@
 use std::fs;
 use std::ops::Range;
 use std::process::Output;
+use std::time::Instant;
 
 use fleet_deploy::answers::items;
 use serde_json::{Value, json};
@@ -57,6 +58,8 @@ fn come_back_from_copies(protocol: &str) {
         let has_all = |one: &Value| one["restore"]["halts"][ORCHESTRATORS - 1].is_string();
         site.status().iter().all(has_all).then_some(())
     });
+    // `resume` fails for a robot that has not reported since the start.
+    site.is_whole(Instant::now());
     succeeds(&site, &["resume", "--halt", &halts.join(",")]);
     put_to_work(&site, 1);
 }
