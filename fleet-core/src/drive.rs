@@ -53,7 +53,7 @@ use crate::resource::{Change, Purpose};
 use crate::sorted::Sort;
 use crate::time::Time;
 use crate::transport::Transport;
-use crate::travel::Travel;
+use crate::travel::{SLICE, Travel};
 
 /// Frames handled in one [`step`](Driver::step) at most, so that a flood does not keep the application waiting.
 const FRAMES: usize = 1_024;
@@ -126,6 +126,8 @@ pub struct Driver<T: Transport, S: Storage = MemoryStorage> {
     silenced: u64,
     /// Whether the transport has refused the node's number.
     is_refused: bool,
+    /// The time of the last step, if that has left frames unread because they took long.
+    behind: Option<Time>,
 }
 
 /// Why the journal of a node fails, so that the node sends nothing.
@@ -190,6 +192,7 @@ impl<T: Transport, S: Storage> Driver<T, S> {
             failing: None,
             silenced: 0,
             is_refused,
+            behind: None,
         };
         if is_refused {
             driver.emit(refusal);
@@ -198,7 +201,8 @@ impl<T: Transport, S: Storage> Driver<T, S> {
     }
 
     /// Handles the frames that have arrived, at most 1,024 of them, and the time that has passed. Then it sends the
-    /// frames of the node.
+    /// frames of the node. A step computes for about 20 ms at most. If more is to be done, [`wake`](Self::wake) asks for the
+    /// next step at once.
     ///
     /// `now` is the time of the node's own monotonic clock. Pass the same map as `travel` in all calls.
     pub fn step(&mut self, now: Time, travel: &mut dyn Travel) {
@@ -213,7 +217,13 @@ impl<T: Transport, S: Storage> Driver<T, S> {
         } else {
             FRAMES_PER_SYNC
         };
+        let enough = self.node.work() + SLICE;
+        self.behind = None;
         for count in 1..=FRAMES {
+            if self.node.work() >= enough {
+                self.behind = Some(now);
+                break;
+            }
             let Some(incoming) = self.transport.recv() else {
                 break;
             };
@@ -233,7 +243,7 @@ impl<T: Transport, S: Storage> Driver<T, S> {
     /// Returns the latest time for the next [`step`](Self::step), if no frame arrives before. `None` if the node waits
     /// only for frames.
     pub fn wake(&self) -> Option<Time> {
-        self.node.poll_timeout().filter(|_| !self.is_refused)
+        self.behind.or(self.node.poll_timeout()).filter(|_| !self.is_refused)
     }
 
     /// Returns the next event: something that the application must do or should know. `None` if there is none now.

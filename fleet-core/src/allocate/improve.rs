@@ -8,9 +8,11 @@
 use alloc::sync::Arc;
 use alloc::vec;
 use alloc::vec::Vec;
+use core::ops::ControlFlow;
+use core::time::Duration;
 
 use super::problem::{Plan, Problem, Unserved};
-use super::search::{Budget, Model, Rate, Robot, Search, Solution, Stop, Task, Ways, Weights};
+use super::search::{Budget, Model, Paused, Rate, Robot, Search, Solution, Stop, Task, Ways, Weights};
 use super::sequential::reasons;
 use crate::objective::Objective;
 use crate::place::Place;
@@ -64,7 +66,7 @@ pub fn improve<T: Travel + ?Sized>(
         .filter_map(|unserved| jobs[unserved.task].as_ref());
     let cluster = Cluster {
         schedules: plan.schedules.iter().collect(),
-        waiting: waiting.cloned().collect(),
+        waiting: waiting.collect(),
         able: &|robot, task| problem.unable(robot, task as usize).is_none(),
         room: &|_| usize::MAX,
         objective: problem.objective(),
@@ -72,7 +74,7 @@ pub fn improve<T: Travel + ?Sized>(
         seed,
         warm: false,
     };
-    let Some(schedules) = cluster.improve(budget, travel) else {
+    let (Some(schedules), _) = cluster.improve(budget, travel) else {
         return plan.clone();
     };
     let mut served = vec![false; problem.tasks().len()];
@@ -98,7 +100,7 @@ pub fn improve<T: Travel + ?Sized>(
 pub(crate) struct Cluster<'a> {
     pub(crate) schedules: Vec<&'a Schedule>,
     /// Tasks that no schedule has.
-    pub(crate) waiting: Vec<Job>,
+    pub(crate) waiting: Vec<&'a Job>,
     /// Whether the robot with this index is able to do the task with this number.
     pub(crate) able: &'a dyn Fn(usize, u32) -> bool,
     /// How many tasks that have not begun the robot with this index may have.
@@ -112,6 +114,7 @@ pub(crate) struct Cluster<'a> {
 }
 
 /// A task that may be moved, and who has it.
+#[derive(Clone)]
 struct Movable {
     job: Job,
     home: Option<u32>,
@@ -139,58 +142,176 @@ impl Clock {
 /// Routes of tasks by their index in the cluster.
 type Routes = Vec<Vec<usize>>;
 
+/// The work of copying and checking one length of the table.
+const LENGTH: Duration = Duration::from_nanos(3);
+
+/// Returns the work of one round of the search among this many tasks. A round moves about ten of them.
+fn round(tasks: usize) -> Duration {
+    Duration::from_nanos(2_500 * tasks.min(10) as u64 + 120 * tasks as u64)
+}
+
+/// The search of a [`Cluster`], in short steps. Each of them must get the same cluster.
+#[derive(Clone)]
+pub(crate) struct Improvement {
+    clock: Clock,
+    places: Places,
+    robots: Vec<Robot>,
+    priced: Vec<usize>,
+    movable: Vec<Movable>,
+    /// The routes at the beginning, and those of the classes that were searched so far.
+    given: Routes,
+    routes: Routes,
+    /// The rows of the table that are measured, until they are all, and become the `ways`.
+    lengths: Vec<f64>,
+    ways: Option<Ways>,
+    ways_back: Vec<Arc<[f64]>>,
+    /// The classes that have yet to be searched, the most urgent last.
+    urgencies: Vec<Urgency>,
+    tier: Option<TierSearch>,
+    /// The rounds and the tasks of the classes that were searched.
+    rounds: u64,
+    done: usize,
+    /// The work that the caller has not [taken](Self::take_work) yet.
+    work: Duration,
+}
+
+/// The search of one class of urgency.
+#[derive(Clone)]
+struct TierSearch {
+    model: Model,
+    search: Paused,
+    /// For each task of the model, its index in the cluster.
+    tasks: Vec<usize>,
+    /// How many of these are of this class.
+    own: usize,
+}
+
+impl Improvement {
+    /// `None` if the cluster has no robot.
+    pub(crate) fn new(cluster: &Cluster<'_>) -> Option<Self> {
+        let frozen: Vec<Frozen> = cluster.schedules.iter().map(|schedule| schedule.frozen()).collect();
+        let clock = Clock(frozen.iter().map(|frozen| frozen.at).min()?);
+        let mut places = Places::default();
+        let robot = |(number, frozen): (usize, &Frozen)| cluster.robot(number, frozen, places.number(frozen.place), clock);
+        let mut robots: Vec<Robot> = frozen.iter().enumerate().map(robot).collect();
+        let (movable, given) = cluster.movable(&mut places);
+        let mut urgencies: Vec<Urgency> = movable.iter().map(|task| task.job.urgency()).collect();
+        urgencies.order();
+        urgencies.dedup();
+        let priced = cluster.priced(&movable);
+        for (robot, pace) in priced.iter().zip(1..) {
+            robots[*robot].pace = pace;
+        }
+        Some(Improvement {
+            clock,
+            lengths: Vec::with_capacity(places.all.len().pow(2)),
+            places,
+            routes: vec![Vec::new(); robots.len()],
+            robots,
+            priced,
+            movable,
+            given,
+            ways: None,
+            ways_back: Vec::new(),
+            urgencies,
+            tier: None,
+            rounds: 0,
+            done: 0,
+            work: Duration::ZERO,
+        })
+    }
+
+    /// Measures one row of the table, or takes a few rounds. After the last step it breaks with the better schedules,
+    /// if any were found.
+    pub(crate) fn step<T: Travel + ?Sized>(
+        &mut self,
+        cluster: &Cluster<'_>,
+        budget: &mut dyn Budget,
+        travel: &mut T,
+    ) -> ControlFlow<Option<Vec<Schedule>>> {
+        let goes_on = if self.ways.is_none() {
+            self.measure(cluster, travel)
+        } else if self.urgencies.is_empty() {
+            return ControlFlow::Break(cluster.schedules_by(&self.movable, &self.routes, travel));
+        } else {
+            self.search(cluster, budget)
+        };
+        goes_on.map_or(ControlFlow::Break(None), ControlFlow::Continue)
+    }
+
+    /// Returns the work of the steps since the last call, without their questions to the map.
+    pub(crate) fn take_work(&mut self) -> Duration {
+        core::mem::take(&mut self.work)
+    }
+
+    fn measure<T: Travel + ?Sized>(&mut self, cluster: &Cluster<'_>, travel: &mut T) -> Option<()> {
+        let all = &self.places.all;
+        if let Some(from) = all.get(self.lengths.len() / all.len()) {
+            travel.prepare(*from);
+            let row = all.iter().map(|to| way(travel, *from, *to).unwrap_or(f64::INFINITY));
+            self.lengths.extend(row);
+        } else {
+            self.work += LENGTH * self.lengths.len() as u32;
+            self.ways = Some(Ways::new(all.len(), core::mem::take(&mut self.lengths)).ok()?);
+            self.ways_back = self.places.ways_back(&cluster.schedules, travel);
+        }
+        Some(())
+    }
+
+    /// Begins, continues or ends the search of the most urgent class that is left.
+    fn search(&mut self, cluster: &Cluster<'_>, budget: &mut dyn Budget) -> Option<()> {
+        let ways = self.ways.as_ref()?;
+        let tier = Tier {
+            cluster,
+            movable: &self.movable,
+            ways_back: &self.ways_back,
+            priced: &self.priced,
+            urgency: *self.urgencies.last()?,
+            clock: self.clock,
+        };
+        let Some(mut running) = self.tier.take() else {
+            let begun = tier.begin(ways, &self.robots, &self.routes, &self.given)?;
+            self.work += LENGTH * (self.places.all.len().pow(2) + 4 * begun.tasks.len().pow(2)) as u32;
+            self.tier = Some(begun);
+            return Some(());
+        };
+        // Each class gets a part of the budget in proportion to its tasks.
+        let [from, until] = [0, running.own].map(|more| (self.done + more) as f64 / self.movable.len() as f64);
+        let rounds = running.search.rounds();
+        let part = (budget.spent(self.rounds + rounds) - from) / (until - from);
+        if part >= 1.0 {
+            let best = running.search.into_best(&running.model);
+            let tasks = |route: &Vec<(u32, u32)>| route.iter().map(|visit| running.tasks[visit.0 as usize]).collect();
+            self.routes = best.routes.iter().map(tasks).collect();
+            for (task, bound) in tier.bounds(ways, &self.robots, &self.routes) {
+                self.movable[task].bound = bound;
+            }
+            (self.rounds, self.done) = (self.rounds + rounds, self.done + running.own);
+            self.urgencies.pop();
+        } else {
+            running.search = running.search.go_on(&running.model, part);
+            self.work += round(running.tasks.len()) * (running.search.rounds() - rounds) as u32;
+            self.tier = Some(running);
+        }
+        Some(())
+    }
+}
+
 impl Cluster<'_> {
-    /// Better schedules, if any were found.
+    /// Searches without a pause. Returns better schedules if any were found, and the work of the search.
     pub(crate) fn improve<T: Travel + ?Sized>(
         &self,
         budget: &mut dyn Budget,
         travel: &mut T,
-    ) -> Option<Vec<Schedule>> {
-        let frozen: Vec<Frozen> = self.schedules.iter().map(|schedule| schedule.frozen()).collect();
-        let clock = Clock(frozen.iter().map(|frozen| frozen.at).min()?);
-        let mut places = Places::default();
-        let starts: Vec<u32> = frozen.iter().map(|frozen| places.number(frozen.place)).collect();
-        let (mut movable, given) = self.movable(&mut places);
-        let ways = places.ways(travel)?;
-        let ways_back = places.ways_back(&self.schedules, travel);
-        let mut urgencies: Vec<Urgency> = movable.iter().map(|task| task.job.urgency()).collect();
-        urgencies.order_by(|a, b| b.cmp(a));
-        urgencies.dedup();
-        let mut robots: Vec<Robot> = Vec::with_capacity(frozen.len());
-        for (robot, start) in starts.into_iter().enumerate() {
-            robots.push(self.robot(robot, &frozen[robot], start, clock));
-        }
-        let priced = self.priced(&movable);
-        for (robot, pace) in priced.iter().zip(1..) {
-            robots[*robot].pace = pace;
-        }
-        let mut routes: Routes = vec![Vec::new(); frozen.len()];
-        let (mut rounds, mut done) = (0, 0);
-        for urgency in urgencies {
-            let of_tier = movable
-                .iter()
-                .filter(|task| task.job.urgency() == urgency)
-                .count();
-            let part = |tasks: usize| tasks as f64 / movable.len() as f64;
-            let (from, until) = (part(done), part(done + of_tier));
-            done += of_tier;
-            let mut spent = |own: u64| (budget.spent(rounds + own) - from) / (until - from);
-            let tier = Tier {
-                cluster: self,
-                movable: &movable,
-                ways_back: &ways_back,
-                priced: &priced,
-                urgency,
-                clock,
-            };
-            let (found, own) = tier.search(&ways, &robots, &routes, &given, &mut spent)?;
-            (routes, rounds) = (found, rounds + own);
-            let bounds = tier.bounds(&ways, &robots, &routes);
-            for (task, bound) in bounds {
-                movable[task].bound = bound;
+    ) -> (Option<Vec<Schedule>>, Duration) {
+        let Some(mut improvement) = Improvement::new(self) else {
+            return (None, Duration::ZERO);
+        };
+        loop {
+            if let ControlFlow::Break(better) = improvement.step(self, budget, travel) {
+                return (better, improvement.work);
             }
         }
-        self.schedules_by(&movable, &routes, travel)
     }
 
     /// All tasks that may be moved, and the routes that they are in.
@@ -216,7 +337,7 @@ impl Cluster<'_> {
             given.push(schedule.jobs().into_iter().map(&mut add).collect());
         }
         for job in &self.waiting {
-            add(job.clone(), None, false);
+            add((*job).clone(), None, false);
         }
         (movable, given)
     }
@@ -317,22 +438,16 @@ struct Tier<'a> {
 }
 
 impl Tier<'_> {
-    /// Returns better routes than `routes`, which have the more urgent tasks, and the number of rounds. `given` has the
-    /// original routes with the tasks of this class.
-    fn search(
-        &self,
-        ways: &Ways,
-        robots: &[Robot],
-        routes: &Routes,
-        given: &Routes,
-        spent: &mut dyn FnMut(u64) -> f64,
-    ) -> Option<(Routes, u64)> {
+    /// Begins to search for better routes than `routes`, which have the more urgent tasks. `given` has the original
+    /// routes with the tasks of this class.
+    fn begin(&self, ways: &Ways, robots: &[Robot], routes: &Routes, given: &Routes) -> Option<TierSearch> {
         // What is more urgent and found no place by itself does not wait for what is less urgent to make one.
         let mut of_tier: Vec<bool> = self
             .movable
             .iter()
             .map(|task| task.job.urgency() == self.urgency)
             .collect();
+        let own = of_tier.iter().filter(|is_own| **is_own).count();
         routes.iter().flatten().for_each(|task| of_tier[*task] = true);
         let of_tier = |task: &usize| of_tier[*task];
         let tasks: Vec<usize> = (0..self.movable.len()).filter(&of_tier).collect();
@@ -369,20 +484,14 @@ impl Tier<'_> {
         let merged: Routes = merged.collect();
         let seed = self.cluster.seed;
         let resumed = Search::resume(&model, seed, &plan(&merged));
-        let mut search = resumed
+        let search = resumed
             .or_else(|_| Search::resume(&model, seed, &plan(routes)))
             .ok()?;
         // The cost of a plan includes the work of its tasks and their waits so far, which no search changes.
         let leg = self.cost_of_leg(ways, robots, &search.best(), &tasks) / search.leg();
         let hot = if self.cluster.warm { 0.1 } else { 1.0 };
-        search = search.with_heat(hot * leg, 0.01 * leg);
-        search.run(spent);
-        let best = search.best();
-        let found = best
-            .routes
-            .iter()
-            .map(|route| route.iter().map(|visit| tasks[visit.0 as usize]).collect());
-        Some((found.collect(), search.rounds()))
+        let search = Paused::begin(search.with_heat(hot * leg, 0.01 * leg));
+        Some(TierSearch { model, search, tasks, own })
     }
 
     /// What each of the `tasks` costs more, for each pace.
@@ -484,7 +593,7 @@ impl Tier<'_> {
 }
 
 /// Places by number.
-#[derive(Default)]
+#[derive(Clone, Default)]
 struct Places {
     known: SortedMap<Place, u32>,
     all: Vec<Place>,
@@ -515,15 +624,5 @@ impl Places {
             }));
         }
         all
-    }
-
-    fn ways<T: Travel + ?Sized>(&self, travel: &mut T) -> Option<Ways> {
-        let mut lengths = Vec::with_capacity(self.all.len() * self.all.len());
-        for from in &self.all {
-            travel.prepare(*from);
-            let to = self.all.iter();
-            lengths.extend(to.map(|to| way(travel, *from, *to).unwrap_or(f64::INFINITY)));
-        }
-        Ways::new(self.all.len(), lengths).ok()
     }
 }

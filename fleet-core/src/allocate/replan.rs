@@ -7,6 +7,7 @@ mod extend;
 mod groups;
 mod nearest;
 mod passing;
+mod planning;
 mod room;
 mod seats;
 mod snapshot;
@@ -15,12 +16,14 @@ mod team;
 
 use alloc::vec::Vec;
 use core::hash::{Hash, Hasher};
+use core::time::Duration;
 
 use ordered_float::OrderedFloat;
 
 pub(crate) use self::backlog::Backlog;
 pub(crate) use self::extend::Extension;
-pub(crate) use self::groups::Effort;
+pub(crate) use self::groups::{Effort, GroupSearch};
+pub(crate) use self::planning::Planning;
 use self::seats::unable;
 pub(crate) use self::snapshot::{RobotInPlan, Routes, Snapshot, TaskInPlan};
 use super::search::Budget;
@@ -36,6 +39,9 @@ use crate::standing::Standing;
 use crate::task::Task;
 use crate::time::UtcTime;
 use crate::travel::Travel;
+
+/// The work of putting one task into a plan or into a route, beside the questions to the map.
+const PLACING: Duration = Duration::from_micros(2);
 
 /// The settings of a [`Replanner`].
 #[derive(Clone, Copy, PartialEq, Debug)]

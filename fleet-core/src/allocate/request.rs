@@ -7,14 +7,14 @@ use core::fmt;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
-use super::replan::{Effort, Routes, Snapshot};
-use super::search::{Budget, Rounds};
+use super::replan::{Effort, Planning, Routes, Snapshot};
+use super::search::Budget;
 use crate::holdup::Holdups;
 use crate::ids::RobotId;
 use crate::invalid::{Invalid, Problem};
 use crate::pricing::valid_slowness;
 use crate::sorted::SortedSet;
-use crate::travel::{HeldUp, Travel};
+use crate::travel::{Meter, Metered, StandIns, Travel};
 
 /// The first byte of an encoded request or reply.
 const FORMAT: u8 = 1;
@@ -55,29 +55,29 @@ impl PlanRequest {
     /// One round of `budget` is one group. The first group is always searched. The coordinator asks again for the groups
     /// that are left.
     pub fn solve<T: Travel + ?Sized>(self, budget: &mut dyn Budget, travel: &mut T) -> PlanReply {
-        let (now, mut unsearched) = (self.snapshot.now, self.unsearched);
-        let travel = &mut HeldUp::new(travel, self.holdups);
-        let mut plan = self.snapshot.into_plan(travel);
-        plan.replan(now, &mut Rounds(0), travel);
-        let effort = Effort {
-            times: EXTRA_EFFORT,
-            ..self.effort
-        };
-        let mut groups = 0;
-        while let Some(middle) = unsearched.first().copied() {
-            for robot in plan.search_around(middle, effort, travel).0 {
-                unsearched.remove(&robot);
-            }
-            groups += 1;
-            if budget.spent(groups) >= 1.0 {
-                break;
+        let (number, mut unsearched) = (self.number, self.unsearched.clone());
+        let effort = Effort { times: EXTRA_EFFORT, ..self.effort };
+        let mut planning = PlanRequest { effort, ..self }.begin();
+        let mut meter = Meter::default();
+        let travel = &mut Metered::new(travel, &mut meter);
+        for groups in 1.. {
+            planning.finish(travel);
+            unsearched.retain(|robot| !planning.searched.contains(robot));
+            match unsearched.first() {
+                Some(middle) if budget.spent(groups) < 1.0 => planning.then_search_around(*middle, effort),
+                _ => break,
             }
         }
-        PlanReply {
-            number: self.number,
-            routes: plan.routes(),
-            unsearched,
+        PlanReply { number, routes: planning.plan.routes(), unsearched }
+    }
+
+    /// Returns the work on the first group.
+    pub(crate) fn begin(self) -> Planning {
+        let mut planning = Planning::new(self.snapshot, None, StandIns::of(self.holdups));
+        if let Some(middle) = self.unsearched.first() {
+            planning.then_search_around(*middle, self.effort);
         }
+        planning
     }
 
     /// Returns the request as bytes, to send to another machine.
@@ -164,6 +164,7 @@ mod tests {
 
     use super::*;
     use crate::allocate::{RobotInPlan, TaskInPlan};
+    use crate::allocate::search::Rounds;
     use crate::holdup::WayTable;
     use crate::sorted::SortedMap;
     use crate::urgency::{PriorityScheme, Scheme};

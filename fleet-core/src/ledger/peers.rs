@@ -174,6 +174,10 @@ impl Peers {
         suspicions.filter(|at| *at > self.latest).min()
     }
 
+    pub(super) fn excuse(&mut self, excuse: &dyn Fn(&mut Time)) {
+        self.peers.values_mut().for_each(|peer| excuse(&mut peer.heard));
+    }
+
     pub(super) fn link_down(&mut self, node: NodeId) {
         if let Some(peer) = self.peers.get_mut(&node) {
             peer.link_is_down = true;

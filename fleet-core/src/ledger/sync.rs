@@ -23,6 +23,11 @@ impl Witness {
         self.peers.link_down(node);
     }
 
+    /// Lets `excuse` move the time at which each other witness was last heard.
+    pub(crate) fn excuse(&mut self, excuse: &dyn Fn(&mut Time)) {
+        self.peers.excuse(excuse);
+    }
+
     /// Returns whether this witness leads. Of the witnesses that have their memory and seem to be up, the one that the
     /// fewest robots fail to reach leads. A slow disk, and then the order in the settings, breaks ties. Only a
     /// [`Node`](crate::Node) counts robots.

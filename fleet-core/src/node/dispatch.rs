@@ -1,5 +1,7 @@
 //! Lends a node's parts to one input, and lets each of them do what follows from it.
 
+use core::time::Duration;
+
 use super::observer::ObserverMessage;
 use super::{Node, Parts};
 use crate::config::Config;
@@ -13,7 +15,15 @@ use crate::travel::{HeldUp, Travel};
 use crate::urgency::PriorityScheme;
 use crate::wire;
 
+/// The work of any call, such as reading a heartbeat and answering it.
+const CALL: Duration = Duration::from_micros(3);
+
 impl Node {
+    /// Returns the work that this node has counted since it was created.
+    pub(crate) const fn work(&self) -> Duration {
+        self.meter.total()
+    }
+
     /// Returns the settings that this node uses at present, with the built-in parameters and the resources of the
     /// [fleet's settings](crate::settings).
     pub const fn config(&self) -> &Config {
@@ -29,6 +39,8 @@ impl Node {
         travel: &mut dyn Travel,
         act: impl FnOnce(&mut Parts<'_>, &mut Context<'_>) -> R,
     ) -> R {
+        self.see_pause(now);
+        self.meter.charge(CALL);
         self.refill_budget(now);
         if let Some(coordinator) = &mut self.coordinator {
             coordinator.see_standing(now);
@@ -47,7 +59,7 @@ impl Node {
             config: self.live_config.as_deref().unwrap_or(&self.config),
             scheme,
             allocator: self.allocator.as_ref().map(|custom| &*custom.0),
-            travel: HeldUp::new(travel, holdups),
+            travel: HeldUp::new(travel, &mut self.meter, holdups),
             out: &mut self.out,
         };
         let mut parts = Parts {

@@ -470,7 +470,7 @@ impl Node {
                 config: &self.config,
                 scheme: &self.config.scheme,
                 allocator: None,
-                travel: HeldUp::new(travel, None),
+                travel: HeldUp::new(travel, &mut self.meter, None),
                 out: &mut self.out,
             };
             robot.leave(&mut cx);

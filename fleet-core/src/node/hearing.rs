@@ -39,6 +39,10 @@ impl Hearing {
         self.links_down.remove(&node);
     }
 
+    pub(super) fn excuse(&mut self, excuse: &dyn Fn(&mut Time)) {
+        self.heard.values_mut().chain(self.led.values_mut()).for_each(excuse);
+    }
+
     fn is_silent(&self, witness: NodeId, now: Time, config: &Config) -> bool {
         let last = self.heard.get(&witness).copied().or(self.began).unwrap_or(now);
         self.links_down.contains(&witness) || last + config.suspicion <= now

@@ -19,6 +19,7 @@ impl Node {
     /// [`drops`](Self::drops) counts the frames that the node cannot use.
     pub fn handle_frame(&mut self, now: Time, from: NodeId, frame: &[u8], travel: &mut dyn Travel) {
         self.note(|| Input::Frame(now, from, frame));
+        self.see_pause(now);
         self.see_absence(now, true);
         self.obey_absences();
         if let Err(error) = self.read_frame(now, from, frame, travel) {
@@ -133,9 +134,13 @@ impl Node {
     /// Tells the node that time has passed. Call this at the time that [`poll_timeout`](Self::poll_timeout) returns.
     ///
     /// An early call does nothing. A late call delays the work of the node, and also an [`Event::Stop`](crate::Event::Stop). But
-    /// [`permit`](Self::permit) is always up to date.
+    /// [`permit`](Self::permit) is always up to date. After a call that is more than a heartbeat late, other nodes get a
+    /// heartbeat's time to be heard before they count as silent.
+    ///
+    /// A call computes for about 10 ms at most. If more is to be done, `poll_timeout` asks for the next call at once.
     pub fn handle_timeout(&mut self, now: Time, travel: &mut dyn Travel) {
         self.note(|| Input::Timeout(now));
+        self.see_pause(now);
         self.see_absence(now, false);
         if self.gate.is_due(now) {
             self.see_gate(now, travel);

@@ -37,11 +37,13 @@ mod health;
 mod hearing;
 mod input;
 mod introduce;
+mod jobs;
 pub(crate) mod link;
 mod mode;
 mod movement;
 pub(crate) mod observer;
 mod orders;
+mod pause;
 mod prices;
 mod readiness;
 mod recording;
@@ -78,6 +80,7 @@ pub use drops::{DropCause, Drops};
 pub use estimates::{Estimate, EstimateError, EstimateId, EstimatedBid};
 use gate::Gate;
 use hearing::Hearing;
+pub use jobs::Job;
 use mode::Ladder;
 pub use recording::{FrameCounts, Recording};
 use recording::{Input, Recorder};
@@ -106,7 +109,7 @@ use crate::robot::Robot;
 use crate::schedule::Planned;
 use crate::strategy::{Coordinator, Distributed};
 use crate::time::Time;
-use crate::travel::Travel;
+use crate::travel::{Meter, Travel};
 use crate::urgency::PriorityScheme;
 
 /// One member of the fleet: a robot, a coordinator, or both in one.
@@ -186,6 +189,10 @@ pub struct Node {
     recounted: bool,
     extensions: extensions::Extensions,
     recorder: Option<Recorder>,
+    pauses: pause::Pauses,
+    meter: Meter,
+    /// How many jobs were taken out.
+    tickets: u64,
 }
 
 impl Node {
@@ -357,6 +364,9 @@ impl Node {
             recounted: false,
             extensions: extensions::Extensions::default(),
             recorder: None,
+            pauses: pause::Pauses::default(),
+            meter: Meter::default(),
+            tickets: 0,
         })
     }
 

@@ -91,6 +91,13 @@ impl Ladder {
         self.mode
     }
 
+    pub(super) fn excuse(&mut self, excuse: &dyn Fn(&mut Time)) {
+        for contact in [&mut self.leader, &mut self.witness, &mut self.others] {
+            if let Some(heard) = &mut contact.heard
+ && contact.has_spoken { excuse(&mut heard.last); }
+        }
+    }
+
     /// Whether a witness that leads is heard just now.
     pub(super) fn hears_leader(&self, now: Time, config: &Config) -> bool {
         self.leader.heard_since(now, config).is_some()

@@ -71,6 +71,8 @@ pub(super) enum Input<'a> {
     AskRobots(Time),
     Message(Option<NodeId>, Vec<u8>),
     Disk { is_slow: bool, fails: bool },
+    JobTaken,
+    JobDone(Time, u64),
 }
 
 /// The inputs of a coordinator between two calls of [`Node::take_recording`], with a checksum of its decisions.

@@ -2,8 +2,8 @@
 
 use alloc::vec::Vec;
 
-use super::Node;
 use super::recording::{Decisions, Input, Recording};
+use super::{Job, Node};
 use crate::config::Config;
 use crate::movement::Rules;
 use crate::output::{Event, Output};
@@ -35,6 +35,8 @@ pub struct Replay {
     inputs: u64,
     decisions: Decisions,
     rules: Option<Rules>,
+    /// The jobs that were out at this point of the recording. The replay does each one when it comes back.
+    jobs: Vec<Job>,
 }
 
 /// Why a replay cannot continue.
@@ -161,6 +163,11 @@ impl Replay {
             Input::AskRobots(now) => _ = node.as_mut()?.ask_for_robots(now, travel),
             Input::Message(to, bytes) => _ = node.as_mut()?.send_message(to, bytes),
             Input::Disk { is_slow, fails } => node.as_mut()?.set_disk(is_slow, fails),
+            Input::JobTaken => self.jobs.push(node.as_mut()?.take_job()?),
+            Input::JobDone(now, ticket) => {
+                let place = self.jobs.iter().position(|job| job.ticket == ticket)?;
+                node.as_mut()?.handle_job(now, self.jobs.remove(place), travel);
+            }
             Input::Marker(marker) => node.as_mut()?.handle_marker(marker),
             Input::Strategy(now, strategy) => node.as_mut()?.set_strategy(now, strategy, travel),
             Input::Witnesses(now, edition, old, new) => {

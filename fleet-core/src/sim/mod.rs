@@ -9,6 +9,8 @@
 //! All random choices come from the seed of the [`Setup`], so you can repeat a run message by message. Two
 //! runs are the same if their [`Fingerprint`]s are equal.
 //!
+//! Computing is free, unless you say [how slow the cores are](Sim::set_slowness).
+//!
 //! Robots pass through each other, unless the fleet has [traffic control](Sim::with_movement). They brake and turn if you
 //! give them a [model](Sim::set_bodies), and stop for [pallets and people](Sim::add_blocker). A robot can also move
 //! [`Hardware`] that you simulate yourself.
@@ -26,6 +28,7 @@ mod channel;
 mod client;
 mod clock;
 mod cluster;
+mod computing;
 mod draw;
 mod energy;
 mod frame_budget;

@@ -25,6 +25,12 @@ impl Sim {
         if self.slots[slot].wake != self.now {
             return;
         }
+        if !self.slots[slot].core.keep(None) {
+            self.time_out(slot, observer);
+        }
+    }
+
+    fn time_out(&mut self, slot: usize, observer: &mut dyn Observer) {
         self.slots[slot].wake = Time::NEVER;
         self.with(slot, observer, |node, now, travel| {
             node.handle_timeout(now, travel)
@@ -38,12 +44,29 @@ impl Sim {
         frame: &Arc<[u8]>,
         observer: &mut dyn Observer,
     ) {
-        if self.slots[to].up && self.understands(to, frame) && !self.keep_waiting(to, from, frame) {
+        if self.slots[to].up && self.understands(to, frame) && !self.keep_waiting(to, from, frame) && !self.slots[to].core.keep(Some((from, frame))) {
             let id = self.slots[to].node.id();
             self.notify(to, &Happening::Delivered { from, to: id, frame }, observer);
             self.with(to, observer, |node, now, travel| {
                 node.handle_frame(now, from, frame, travel)
             });
+        }
+    }
+
+    /// The node in `slot` takes what has waited while it computed, until it is busy again.
+    pub(super) fn end_computing(&mut self, slot: usize, observer: &mut dyn Observer) {
+        let mut waiting = match self.slots[slot].core.release(self.now) {
+            Ok(waiting) => waiting,
+            Err(done) => return self.agenda.enter(done, SimEvent::Computed(slot)),
+        };
+        while let Some(next) = waiting.pop_front() {
+            match next {
+                Some((from, frame)) => self.deliver(from, slot, &frame, observer),
+                None => self.time_out(slot, observer),
+            }
+            if self.slots[slot].core.keep_all(&mut waiting) {
+                return;
+            }
         }
     }
 
@@ -100,7 +123,7 @@ impl Sim {
             return None;
         }
         observer.enter(node.id());
-        let shown = clock.show(now);
+        let (shown, before) = (clock.show(now), node.work());
         // The site's clock sets all calendars: those of robots always, those of coordinators now and then.
         let due = body.is_some() || *calendar > now || now.since(*calendar) >= Duration::from_secs(1);
         if *clock != Clock::default() && due {
@@ -120,6 +143,8 @@ impl Sim {
         }
         let result = act(node, body.as_mut(), shown, travel);
         observer.leave(node.id());
+        let work = node.work() - before;
+        self.charge(slot, work);
         Some(result)
     }
 
@@ -276,6 +301,7 @@ impl Sim {
 
     fn go_down(&mut self, slot: usize, observer: &mut dyn Observer) {
         self.slots[slot].up = false;
+        self.slots[slot].core.clear();
         self.slots[slot]
             .body
             .iter_mut()

@@ -22,6 +22,7 @@ impl Sim {
             Some(Ok(wait)) => wait,
             None => Duration::ZERO,
         };
+        let wait = wait + self.slots[slot].core.delay(self.now);
         if self.network.is_due(self.now) {
             let places = self.places_of_nodes();
             self.network.look(self.now, &places);

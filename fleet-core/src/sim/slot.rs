@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::clock::Clock;
+use super::computing::Core;
 use super::mishap::DiskFault;
 use super::piloted::Piloted;
 use crate::allocate::custom::CustomAllocator;
@@ -80,6 +81,7 @@ pub(super) struct Slot {
     /// How often a process was started here.
     starts: u64,
     pub(super) clock: Clock,
+    pub(super) core: Core,
     /// When its calendar was last set.
     pub(super) calendar: Time,
     /// What it was sent while its process stands still, if it does.
@@ -107,6 +109,7 @@ impl Slot {
             program: Program::default(),
             starts: 0,
             clock,
+            core: Core::default(),
             calendar: Time::NEVER,
             asleep: None,
             journal: journals.then(empty_journal).flatten(),

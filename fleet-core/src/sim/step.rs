@@ -25,6 +25,7 @@ impl Sim {
         self.now = at;
         match event {
             SimEvent::Wake(slot) => self.wake(slot, observer),
+            SimEvent::Computed(slot) => self.end_computing(slot, observer),
             SimEvent::Frame { from, to, frame } => self.deliver(from, to, &frame, observer),
             SimEvent::Body { robot, turn } => self.milestone(robot, turn, observer),
             SimEvent::Tick(slot) => self.tick(slot, observer),

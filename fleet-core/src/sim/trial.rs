@@ -204,7 +204,7 @@ fn run(
     };
     watch.count_links();
     let mut sim = match sim() {
-        Ok(sim) => sim,
+        Ok(sim) => sim.with_drawn_cores(storm.seed),
         Err(error) => {
             let violation = Violation {
                 promise: "setup",

@@ -30,6 +30,8 @@ use crate::travel::Travel;
 pub(super) enum SimEvent {
     /// A node's timeout, if it is still the one that was asked for.
     Wake(usize),
+    /// A node has done the work that it was busy with.
+    Computed(usize),
     /// A frame arrives.
     Frame {
         from: NodeId,

@@ -5,9 +5,11 @@
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
+use core::time::Duration;
 
 use ordered_float::OrderedFloat;
 
+use super::meter::{Meter, Metered};
 use super::{PlaceError, Travel, way};
 use crate::holdup::Holdups;
 use crate::place::{Place, Point};
@@ -17,54 +19,88 @@ use crate::task::Task;
 /// For a place that the table lacks, the map is asked for the ways to at most this many of its places.
 const TRIES: usize = 6;
 
+/// The work of finding a place's row or column, and of each place of the table that it is compared with.
+const LOOK_UP: Duration = Duration::from_nanos(30);
+
 /// A map whose distances include holdups. Its paths are those of the map.
-pub(crate) struct HeldUp<'a, T: ?Sized = dyn Travel + 'a> {
-    map: &'a mut T,
+pub(crate) struct HeldUp<'a> {
+    map: Metered<'a>,
+    own: StandIns,
+}
+
+/// Holdups, with the row and the column for places that their table lacks. A search asks for the same few again and again.
+#[derive(Clone, Default)]
+pub(crate) struct StandIns {
     holdups: Option<Arc<Holdups>>,
-    /// The row and the column for places that the table lacks. A search asks for the same few again and again.
     rows: SortedMap<Place, Option<usize>>,
     columns: SortedMap<Place, Option<usize>>,
 }
 
-impl<'a, T: Travel + ?Sized> HeldUp<'a, T> {
-    pub(crate) fn new(map: &'a mut T, holdups: Option<Arc<Holdups>>) -> Self {
-        HeldUp {
-            map,
+impl StandIns {
+    pub(crate) fn of(holdups: Option<Arc<Holdups>>) -> Self {
+        StandIns {
             holdups,
-            rows: SortedMap::new(),
-            columns: SortedMap::new(),
+            ..StandIns::default()
+        }
+    }
+}
+
+impl<'a> HeldUp<'a> {
+    /// Lends `map` for one slice of work, which is charged to `meter`.
+    pub(crate) fn new(map: &'a mut dyn Travel, meter: &'a mut Meter, holdups: Option<Arc<Holdups>>) -> Self {
+        HeldUp {
+            map: Metered::new(map, meter),
+            own: StandIns::of(holdups),
         }
     }
 
     /// The map alone, for all that asks where things are, and not how long a way takes.
-    pub(crate) const fn map(&mut self) -> &mut T {
-        self.map
+    pub(crate) const fn map(&mut self) -> &mut Metered<'a> {
+        &mut self.map
+    }
+
+    /// Counts work that is done beside the questions to the map.
+    pub(crate) const fn charge(&mut self, work: Duration) {
+        self.map.charge(work);
+    }
+
+    /// Pays for a place now, about which this call will ask later.
+    pub(crate) fn expect(&mut self, place: Place) {
+        self.map.expect(place);
+    }
+
+    /// Whether this call has had its slice, so that a long computation must go on in the next one.
+    pub(crate) const fn is_spent(&self) -> bool {
+        self.map.is_spent()
     }
 
     pub(crate) const fn holdups(&self) -> Option<&Arc<Holdups>> {
-        self.holdups.as_ref()
+        self.own.holdups.as_ref()
+    }
+
+    /// Counts the holdups of `other` until the next swap. A computation that spans calls keeps its own.
+    pub(crate) const fn swap(&mut self, other: &mut StandIns) {
+        core::mem::swap(&mut self.own, other);
     }
 
     /// Sets the holdups that something was `measured` with to those of now. Returns whether they were others.
     pub(crate) fn copy_holdups_into(&self, measured: &mut Option<Arc<Holdups>>) -> bool {
-        let has_changed = *measured != self.holdups;
+        let has_changed = *measured != self.own.holdups;
         if has_changed {
-            measured.clone_from(&self.holdups);
+            measured.clone_from(&self.own.holdups);
         }
         has_changed
     }
 
     /// Counts these `holdups` from now on. Returns those before.
     pub(crate) fn replace(&mut self, holdups: Option<Arc<Holdups>>) -> Option<Arc<Holdups>> {
-        self.rows.clear();
-        self.columns.clear();
-        core::mem::replace(&mut self.holdups, holdups)
+        core::mem::replace(&mut self.own, StandIns::of(holdups)).holdups
     }
 
     /// The stop of the table that counts for `place`.
     pub(crate) fn stand_in_for(&mut self, place: Place) -> Option<Place> {
-        let stops = &self.holdups.as_ref()?.ways.stops;
-        position(stops, |stop| *stop, place, &mut self.columns, self.map).map(|k| stops[k])
+        let stops = &self.own.holdups.as_ref()?.ways.stops;
+        position(stops, |stop| *stop, place, &mut self.own.columns, &mut self.map).map(|k| stops[k])
     }
 
     /// The metres that holdups add between the first stop of `task` and its last.
@@ -76,11 +112,11 @@ impl<'a, T: Travel + ?Sized> HeldUp<'a, T> {
     /// The metres that holdups add to a way.
     pub(crate) fn added(&mut self, from: Place, to: Place) -> f64 {
         // A robot that stays at a station does not queue there again.
-        let Some(Holdups { ways, queues }) = self.holdups.as_deref().filter(|_| !from.is_at(to)) else {
+        let Some(Holdups { ways, queues }) = self.own.holdups.as_deref().filter(|_| !from.is_at(to)) else {
             return 0.0;
         };
-        let row = position(&ways.rows, |(place, _)| *place, from, &mut self.rows, self.map);
-        let column = position(&ways.stops, |place| *place, to, &mut self.columns, self.map);
+        let row = position(&ways.rows, |(place, _)| *place, from, &mut self.own.rows, &mut self.map);
+        let column = position(&ways.stops, |place| *place, to, &mut self.own.columns, &mut self.map);
         let on_way = row
             .zip(column)
             .and_then(|(row, column)| ways.rows[row].1.get(column));
@@ -94,14 +130,16 @@ impl<'a, T: Travel + ?Sized> HeldUp<'a, T> {
 }
 
 /// Where the sorted `list` has `place`, or else the place nearest to it.
-fn position<E, T: Travel + ?Sized>(
+fn position<E>(
     list: &[E],
     place_of: impl Fn(&E) -> Place,
     place: Place,
     known: &mut SortedMap<Place, Option<usize>>,
-    map: &mut T,
+    map: &mut Metered<'_>,
 ) -> Option<usize> {
+    map.charge(LOOK_UP);
     let nearest = || {
+        map.charge(LOOK_UP * list.len() as u32);
         let straight = |k: usize| {
             Some((
                 OrderedFloat(place_of(&list[k]).point()?.distance(place.point()?)),
@@ -131,11 +169,11 @@ fn position<E, T: Travel + ?Sized>(
     }
 }
 
-impl<T: Travel + ?Sized> Travel for HeldUp<'_, T> {
+impl Travel for HeldUp<'_> {
     #[inline]
     fn distance(&mut self, from: Place, to: Place) -> Option<f64> {
         let metres = self.map.distance(from, to);
-        match self.holdups.is_some() {
+        match self.own.holdups.is_some() {
             // A wrong answer of the map must stay one.
             true => metres.filter(|it| *it >= 0.0).map(|it| it + self.added(from, to)),
             false => metres,
@@ -175,8 +213,8 @@ mod tests {
             rows: vec![(west, vec![0, 7]), (east, vec![])],
         };
         let holdups = Holdups::new(Arc::new(ways), [(east, 30)].into_iter().collect());
-        let mut map = Euclidean;
-        let mut travel = HeldUp::new(&mut map, holdups);
+        let (mut map, mut meter) = (Euclidean, Meter::default());
+ let mut travel = HeldUp::new(&mut map, &mut meter, holdups);
         let mut metres = |from, to| travel.distance(Place::at(from, 0.0), Place::at(to, 0.0)).unwrap();
         assert_eq!([metres(0.0, 20.0), metres(20.0, 0.0)], [57.0, 20.0]);
         assert_eq!(

@@ -5,11 +5,13 @@
 //! memory.
 
 mod cache;
+mod costs;
 mod dynamics;
 mod euclidean;
 mod grid;
 mod held_up;
 mod matrix;
+mod meter;
 mod nearest;
 mod pairs;
 mod road;
@@ -19,11 +21,13 @@ use alloc::boxed::Box;
 use alloc::vec::Vec;
 
 pub use cache::{CacheStats, DEFAULT_CACHE_BYTES, FieldCache};
+pub use costs::Costs;
 pub use dynamics::{Dynamics, Profile};
 pub use euclidean::Euclidean;
 pub use grid::{Cell, Components, GridMap, GridTravel, MapError};
-pub(crate) use held_up::HeldUp;
+pub(crate) use held_up::{HeldUp, StandIns};
 pub use matrix::Matrix;
+pub(crate) use meter::{AT_ONCE, Meter, Metered, SLICE};
 pub(crate) use nearest::Nearest;
 pub use road::{Road, RoadMap, RoadMapSpec};
 pub use road_travel::RoadTravel;
@@ -65,6 +69,22 @@ pub trait Travel {
     /// Tells the map that distances between `place` and many other places will be needed next. By default, does
     /// nothing.
     fn prepare(&mut self, _place: Place) {}
+
+    /// Returns the length with which nodes plan and bid. By default this is the [`distance`](Self::distance).
+    ///
+    /// A map on which a distance takes a long search can return the length of a slightly longer way here. The answer
+    /// must never be shorter than the distance, because batteries and deadlines rely on it, and must be `None` only if
+    /// there is no way.
+    #[inline]
+    fn estimate(&mut self, from: Place, to: Place) -> Option<f64> {
+        self.distance(from, to)
+    }
+
+    /// Returns how much processor time the answers take, so that a node can keep each of its calls short. By default
+    /// they are taken to cost nothing.
+    fn costs(&self) -> Costs {
+        Costs::default()
+    }
 }
 
 // One for all boxes would clash with those that programs have written for their own types.
@@ -93,6 +113,14 @@ macro_rules! boxed {
 
             fn prepare(&mut self, place: Place) {
                 (**self).prepare(place);
+            }
+
+            fn estimate(&mut self, from: Place, to: Place) -> Option<f64> {
+                (**self).estimate(from, to)
+            }
+
+            fn costs(&self) -> Costs {
+                (**self).costs()
             }
         }
     )*};

@@ -9,7 +9,7 @@ use petgraph::graph::{DiGraph, NodeIndex};
 use petgraph::visit::EdgeRef;
 
 use super::nearest::Nearest;
-use super::{CacheStats, DEFAULT_CACHE_BYTES, FieldCache, PlaceError, RoadMap, Travel};
+use super::{CacheStats, Costs, DEFAULT_CACHE_BYTES, FieldCache, PlaceError, RoadMap, Travel};
 use crate::place::{Place, Point};
 
 /// No way, in micrometres.
@@ -142,6 +142,10 @@ impl Travel for RoadTravel {
             points.push(points[0]);
         }
         Some(points)
+    }
+
+    fn costs(&self) -> Costs {
+        Costs::of_fields(30 * self.map.graph().edge_count() as u64)
     }
 
     fn prepare(&mut self, place: Place) {

@@ -51,6 +51,8 @@ pub(super) struct Bidder {
     pub(super) choices: Vec<Choice>,
     /// The plan before the first choice, and after each.
     levels: Vec<Level>,
+    /// After an interruption: the choices that the levels are for, which have not been told.
+    untold: Option<Vec<Choice>>,
     errands: Errands,
 }
 
@@ -63,6 +65,7 @@ impl Bidder {
             bundle: Bundle::new(boot),
             choices: Vec::new(),
             levels: vec![Level::new(plan)],
+            untold: None,
             errands: Errands::default(),
         }
     }
@@ -88,6 +91,7 @@ impl Bidder {
     /// The plan before all choices is another. What was chosen stays as long as it can be done, at the price that was
     /// told.
     pub(super) fn rebase<T: Travel + ?Sized>(&mut self, plan: Schedule, lots: &Lots, travel: &mut T) {
+        self.untold = None;
         self.errands.clear();
         self.levels.clear();
         self.levels.push(Level::new(plan));
@@ -99,6 +103,10 @@ impl Bidder {
             self.levels[k].hold_to(choice.slot, choice.cost.value());
             self.levels.push(level);
         }
+    }
+
+    pub(super) const fn is_interrupted(&self) -> bool {
+        self.untold.is_some()
     }
 
     /// How many choices come before all that ranks at `first` or behind it.
@@ -114,14 +122,10 @@ impl Bidder {
         &mut self,
         keep: usize,
         now: Time,
-        lots: &Lots,
-        standings: &Standings,
-        travel: &mut T,
-    ) -> bool {
-        if keep == self.limit.max(self.choices.len()) {
-            return false;
-        }
-        let before = self.choices.clone();
+        (lots, standings): (&Lots, &Standings), travel: &mut T, is_spent: impl Fn(&T) -> bool) -> bool {
+ if keep == self.limit.max(self.choices.len()) && self.untold.is_none() { return false; }
+ let told = self.choices.clone();
+ let before = self.untold.take().unwrap_or_else(|| told.clone());
         self.choices.truncate(keep);
         let mut sweep = standings.sweep(lots);
         for choice in &self.choices {
@@ -137,9 +141,15 @@ impl Bidder {
                 continue;
             }
             sweep.take(next.slot);
+            if is_spent(travel) && self.choices.len() < self.limit {
+                let chosen = core::mem::replace(&mut self.choices, told);
+                // Later levels are left only if all choices so far are the former ones.
+                self.untold = Some(if self.levels.len() > chosen.len() + 1 { before } else { chosen });
+                return false;
+            }
         }
         self.levels.truncate(self.choices.len() + 1);
-        self.record_changes(&before)
+        self.record_changes(&told)
     }
 
     /// Writes down what changed, if anything.

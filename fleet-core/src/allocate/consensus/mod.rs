@@ -252,19 +252,29 @@ impl Consensus {
 
     /// Lets the robot choose anew where necessary, given all that it has heard. Returns whether its bundle has changed.
     pub fn think<T: Travel + ?Sized>(&mut self, now: Time, travel: &mut T) -> bool {
+        self.think_until(now, travel, |_| false)
+    }
+
+    /// Whether the robot has to think again before its choices fit what it has heard.
+    pub(crate) fn is_interrupted(&self) -> bool {
+        self.own.as_ref().is_some_and(Bidder::is_interrupted)
+    }
+
+    /// Thinks, but stops between two choices once `is_spent`. The bundle stays as it was then, and the next call goes on
+    /// with the prices that are known.
+    pub(crate) fn think_until<T: Travel + ?Sized>(&mut self, now: Time, travel: &mut T, is_spent: impl Fn(&T) -> bool) -> bool {
         let first = self.standings.refresh();
-        let all = core::mem::take(&mut self.stirred);
+        let all = core::mem::take(&mut self.stirred) || self.is_interrupted();
         let changed = match (&mut self.own, first) {
             (Some(own), Some(first)) if !all => {
                 let keep = own.settled(&first);
-                own.think(keep, now, &self.lots, &self.standings, travel)
+                own.think(keep, now, (&self.lots, &self.standings), travel, is_spent)
             }
-            (Some(own), _) if all => own.think(0, now, &self.lots, &self.standings, travel),
+            (Some(own), _) if all => own.think(0, now, (&self.lots, &self.standings), travel, is_spent),
             _ => false,
         };
-        for slot in core::mem::take(&mut self.closed) {
-            self.lots.tidy(slot);
-        }
+        // The former choices may still name closed lots.
+ if !self.is_interrupted() { for slot in core::mem::take(&mut self.closed) { self.lots.tidy(slot); } }
         changed
     }
 

@@ -3,6 +3,7 @@
 //! All prices follow from the objective and from one assumption: a task that is left waiting is done at some moment
 //! until its class is worked off, each moment as likely as any other.
 
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::cmp::Reverse;
 
@@ -13,6 +14,7 @@ use crate::sorted::Sort;
 use crate::standing::Urgency;
 use crate::task::Task;
 use crate::time::UtcTime;
+use crate::travel::HeldUp;
 
 /// A choice among the waiting tasks is stale once this share of them has come after it. In a long overload, routes
 /// hardly differ from 0.1 to 0.3.
@@ -28,6 +30,7 @@ pub(super) struct Class {
     is_pressing: bool,
 }
 
+#[derive(Clone)]
 pub(super) struct Entry {
     pub(super) one: TaskInPlan,
     pub(super) class: Class,
@@ -62,8 +65,9 @@ pub(super) struct Stakes {
 }
 
 /// Open tasks, the greatest class first. Within a class they keep the order in which they were given.
+#[derive(Clone)]
 pub(crate) struct Backlog {
-    pub(super) entries: Vec<Entry>,
+    pub(super) entries: Vec<Arc<Entry>>,
     pub(super) objective: Objective,
     pub(super) now: UtcTime,
     pub(super) robots: f64,
@@ -110,7 +114,7 @@ impl Backlog {
             seconds,
             held_up: 0.0,
         };
-        backlog.entries = tasks.into_iter().zip(seconds).map(entry).collect();
+        backlog.entries = tasks.into_iter().zip(seconds).map(entry).map(Arc::new).collect();
         backlog.entries.order_by_key(|entry| Reverse(entry.class));
         backlog
     }
@@ -128,12 +132,18 @@ impl Backlog {
         (self.entries.len() + held) as f64 > self.robots * self.full as f64
     }
 
-    /// Robots keep apart. To change places at a station takes this `way`, and a task is `held_up` by some metres.
-    pub(crate) fn mind_traffic(&mut self, way: f64, mut held_up: impl FnMut(&Task) -> f64) {
+    /// Robots keep apart, and to change places at a station takes this `way`.
+    pub(crate) fn mind_traffic(&mut self, way: f64) {
         self.change = Some(way / self.speed);
-        for entry in &mut self.entries {
-            entry.held_up = held_up(&entry.one.task);
-        }
+    }
+
+    /// Measures the metres by which the task with this index is held up. Returns `false` if there is no such task.
+    pub(super) fn measure_holdup(&mut self, task: usize, travel: &mut HeldUp<'_>) -> bool {
+        let Some(entry) = self.entries.get_mut(task) else {
+            return false;
+        };
+        Arc::make_mut(entry).held_up = travel.added_within(&entry.one.task);
+        true
     }
 
     pub(super) fn class_of(&self, task: &Task, urgency: Urgency) -> Class {
@@ -192,10 +202,10 @@ impl Backlog {
     /// Each metre of the plan also delays the tasks that it has no room for. And later revisions can make the routes end
     /// together, but cannot take back a metre. So with many tasks to go, the mean end counts more than the last one.
     pub(crate) fn objective_of_plan(&self, held: usize) -> Objective {
-        let can_begin = |entry: &&Entry| entry.class.release.0.is_none();
+        let can_begin = |entry: &&Arc<Entry>| entry.class.release.0.is_none();
         let open = self.entries.iter().filter(can_begin).count();
         let beyond = ((open + held) as f64 - self.robots * self.full as f64).clamp(0.0, open as f64);
-        let delay = |entry| self.stakes(entry, 0.0, self.span(open)).delay;
+        let delay = |entry: &Arc<Entry>| self.stakes(entry, 0.0, self.span(open)).delay;
         let delay = self.entries.iter().filter(can_begin).map(delay).sum::<f64>();
         let second = delay * beyond / open.max(1) as f64 + self.objective.makespan;
         let left = (self.robots / (open + held).max(1) as f64).min(1.0);

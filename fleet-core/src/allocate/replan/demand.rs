@@ -5,8 +5,10 @@
 //! to follow it shows that: pickups in demand get a high price (Bertsekas 1988, "The auction algorithm").
 
 use alloc::collections::VecDeque;
+use alloc::sync::Arc;
 use alloc::vec;
 use alloc::vec::Vec;
+use core::time::Duration;
 
 use super::backlog::{Entry, straight};
 use crate::place::Place;
@@ -20,9 +22,12 @@ const TRUST: f64 = 0.7;
 /// The most deliveries that get prices. This only bounds the work, which grows with the square. Among more, ways are short.
 const MOST: usize = 2_000;
 
+/// The work for each pair of a drop and a pickup.
+const PAIR: Duration = Duration::from_nanos(8);
+
 /// Returns for each entry the metres that it adds to later ways if it is taken now, relative to the average delivery.
-/// Routes end at `ends`. Ways count as straight.
-pub(super) fn prices(entries: &[&Entry], ends: &[Place]) -> Vec<f64> {
+/// Routes end at `ends`. Ways count as straight. It also returns its work.
+pub(super) fn prices(entries: &[Arc<Entry>], ends: &[Place]) -> (Vec<f64>, Duration) {
     let mut prices = vec![0.0; entries.len()];
     let moves = |task: &usize| straight(entries[*task].first(), entries[*task].last()) > 0.0;
     let pickups: Vec<(Place, usize)> = (0..entries.len())
@@ -30,7 +35,7 @@ pub(super) fn prices(entries: &[&Entry], ends: &[Place]) -> Vec<f64> {
         .map(|task| (entries[task].first(), task))
         .collect();
     if !(3..=MOST).contains(&pickups.len()) || ends.len() >= pickups.len() {
-        return prices;
+        return (prices, Duration::ZERO);
     }
     let drops = pickups
         .iter()
@@ -78,5 +83,5 @@ pub(super) fn prices(entries: &[&Entry], ends: &[Place]) -> Vec<f64> {
     pickups
         .iter()
         .for_each(|(_, task)| prices[*task] = (prices[*task] - mean) * TRUST);
-    prices
+    (prices, PAIR * (bidders.len() * pickups.len()) as u32)
 }

@@ -2,13 +2,16 @@
 //! nearest robot. So a search begins with a plan that is as good as that dispatcher's, whatever the size of the backlog.
 
 use alloc::collections::BinaryHeap;
+use alloc::sync::Arc;
 use alloc::vec;
 use alloc::vec::Vec;
 use core::cmp::Reverse;
+use core::time::Duration;
 
 use super::Replanner;
 use super::backlog::{Backlog, Class, Entry};
-use super::nearest::{Candidates, End, is_able};
+use super::nearest::{Candidates, Choice, End, is_able};
+use super::passing::Detours;
 use super::snapshot::TaskInPlan;
 use super::stations::Stations;
 use crate::bid::Decline;
@@ -16,18 +19,22 @@ use crate::ids::{RobotId, TaskId};
 use crate::place::Place;
 use crate::schedule::Job;
 use crate::sorted::{SortedMap, SortedSet};
-use crate::travel::Travel;
+use crate::travel::{HeldUp, Travel};
 
 /// A robot is passed over after its schedule has declined this many tasks. This only bounds the work: from 2 to 16,
 /// routes hardly differ.
 const DECLINES: usize = 8;
+
 /// A robot chooses first after others have taken this many of its choices. This only bounds the work: from 2 to 16,
 /// routes hardly differ.
 const MISSES: usize = 8;
 
+/// The work of looking at one task or one robot, when a class begins or ends.
+const LOOK: Duration = Duration::from_nanos(200);
+
 /// What has come of filling the routes.
-#[derive(Default)]
-pub(crate) struct Extension<'a> {
+#[derive(Clone, Default)]
+pub(crate) struct Extension {
     /// The robots that got tasks, and how many tasks these are.
     pub(crate) robots: SortedSet<RobotId>,
     pub(crate) tasks: usize,
@@ -35,7 +42,7 @@ pub(crate) struct Extension<'a> {
     pub(crate) lacks_charge: SortedMap<RobotId, TaskId>,
     /// The tasks that fit at the end of no route, although no robot that is able to do them is full. The greatest class
     /// comes first.
-    pub(crate) homeless: Vec<&'a TaskInPlan>,
+    pub(crate) homeless: Vec<TaskInPlan>,
 }
 
 /// A robot while its route is filled.
@@ -48,175 +55,226 @@ struct Filling {
     is_full: bool,
 }
 
-/// Returns where the routes end so far.
-fn ends_of(fillings: &[Filling]) -> Vec<Place> {
-    let ends = fillings.iter().filter_map(|filling| filling.prefix);
-    ends.map(|(_, end)| end.place).collect()
+impl Filling {
+    /// In how many seconds the prefix ends.
+    fn free(&self) -> f64 {
+        self.prefix.map_or(0.0, |(_, end)| end.free)
+    }
 }
 
-impl Replanner {
-    /// Gives each robot tasks until it has a full route, or nothing suits it. Tasks of a lesser class do not count, so
-    /// a route may get longer than its room.
-    pub(crate) fn extend<'a, T: Travel + ?Sized>(
-        &mut self,
-        backlog: &'a Backlog,
-        travel: &mut T,
-    ) -> Extension<'a> {
-        let is_new = |entry: &&Entry| !self.numbers.contains_key(&entry.one.task.id());
-        let entries: Vec<&Entry> = backlog.entries.iter().filter(is_new).collect();
+/// Gives each robot tasks until it has a full route, or nothing suits it. Tasks of a lesser class do not count, so a
+/// route may get longer than its room.
+#[derive(Clone)]
+pub(super) struct Extending {
+    backlog: Arc<Backlog>,
+    /// The classes that have yet to begin, the greatest last.
+    classes: Vec<Vec<Arc<Entry>>>,
+    class: Option<Sharing>,
+    /// What a second of one robot costs all waiting tasks.
+    second: f64,
+    fillings: Vec<Filling>,
+    /// The robots that still take tasks.
+    open: Vec<usize>,
+    /// Whether tasks of an earlier class were left over.
+    has_rest: bool,
+    stations: Stations,
+    extension: Extension,
+}
+
+/// One class while its tasks are shared out.
+#[derive(Clone)]
+struct Sharing {
+    candidates: Candidates,
+    /// The robots that must choose before the next task is given, and the choices of the others.
+    choosers: Vec<usize>,
+    choices: BinaryHeap<Reverse<(bool, Choice, usize)>>,
+    misses: Vec<usize>,
+    taken: usize,
+    /// These follow when no route's end takes another task.
+    detours: Option<Detours>,
+}
+
+impl Extending {
+    pub(super) fn new(plan: &Replanner, backlog: Arc<Backlog>, travel: &mut HeldUp<'_>) -> Self {
+        travel.charge(LOOK * (backlog.entries.len() + plan.tasks.len()) as u32);
+        let is_new = |entry: &&Arc<Entry>| !plan.numbers.contains_key(&entry.one.task.id());
+        let entries: Vec<Arc<Entry>> = backlog.entries.iter().filter(is_new).cloned().collect();
         let stakes = entries
             .iter()
             .map(|entry| backlog.stakes(entry, 0.0, backlog.span(entries.len())));
-        let second = stakes.map(|one| one.delay + one.risk).sum::<f64>() / backlog.robots;
-        let (mut fillings, mut extension) =
-            (vec![Filling::default(); self.seats.len()], Extension::default());
-        let (mut open, mut has_rest): (Vec<usize>, _) = ((0..self.seats.len()).collect(), false);
-        let mut stations = Stations::of(self, backlog.change);
-        for class in entries.chunk_by(|a, b| a.class == b.class) {
-            open.retain(|seat| self.has_room(*seat, &mut fillings[*seat], class[0].class, backlog));
-            let free = |seat: &usize| fillings[*seat].prefix.map_or(0.0, |(_, end)| end.free);
-            let from = open.iter().map(free).reduce(f64::min);
-            let candidates = (from.is_some() || !has_rest).then(|| {
-                let mut candidates = Candidates::new(backlog, class, from.unwrap_or(0.0), second);
-                if from.is_some() {
-                    candidates.add_demand(&ends_of(&fillings));
-                }
-                let mut takers = self.share_out(
-                    &mut candidates,
-                    open.clone(),
-                    &mut fillings,
-                    &mut stations,
-                    travel,
-                );
-                // Only the greatest class that is left: its tasks pass none that matters more.
-                if !has_rest && takers.len() < class.len() && fillings.iter().any(|filling| filling.is_full) {
-                    has_rest = true;
-                    takers.extend(self.take_on_the_way(
-                        &mut candidates,
-                        &mut fillings,
-                        &mut stations,
-                        travel,
-                    ));
-                }
-                extension.tasks += takers.len();
-                extension
-                    .robots
-                    .extend(takers.into_iter().map(|seat| self.seats[seat].robot.id()));
-                candidates
-            });
-            // This is decided now: a robot that fills up with tasks of a lesser class was not too full for these.
-            let is_left = |task: &usize| !candidates.as_ref().is_some_and(|all| all.is_taken(*task));
-            let left = (0..class.len()).filter(is_left).map(|task| class[task]);
-            extension.homeless.extend(self.homeless(left, &open, &fillings));
+        let classes = entries.chunk_by(|a, b| a.class == b.class);
+        Extending {
+            classes: classes.rev().map(<[_]>::to_vec).collect(),
+            class: None,
+            second: stakes.map(|one| one.delay + one.risk).sum::<f64>() / backlog.robots,
+            fillings: vec![Filling::default(); plan.seats.len()],
+            open: (0..plan.seats.len()).collect(),
+            has_rest: false,
+            stations: Stations::of(plan, backlog.change),
+            extension: Extension::default(),
+            backlog,
         }
-        for (seat, filling) in self.seats.iter_mut().zip(fillings) {
-            seat.room = seat.room.max(seat.schedule.not_begun());
-            let task = filling.lacks_charge.filter(|_| !filling.is_full);
-            extension
-                .lacks_charge
-                .extend(task.map(|task| (seat.robot.id(), task)));
-        }
-        extension
     }
 
-    /// Returns those of the tasks that are `left` for which no robot will have room later. The `open` robots have chosen.
-    fn homeless<'a>(
-        &self,
-        left: impl Iterator<Item = &'a Entry>,
-        open: &[usize],
-        fillings: &[Filling],
-    ) -> Vec<&'a TaskInPlan> {
-        // A robot with nothing to do would try the same few tasks in each revision, unless these get out of its way.
-        let is_idle =
-            |seat: &usize| self.seats[*seat].schedule.is_empty() && fillings[*seat].lacks_charge.is_none();
-        let idle = open.iter().copied().filter(is_idle);
-        let declined: SortedSet<&TaskId> = idle.flat_map(|seat| &fillings[seat].declined).collect();
-        left.filter(|entry| declined.contains(&entry.one.task.id()) || !self.waits_for_room(entry, fillings))
-            .map(|entry| &entry.one)
-            .collect()
-    }
-
-    /// Again and again takes the cheapest pair of a route's end and a task. Returns the robot of each task that it gave.
-    fn share_out<T: Travel + ?Sized>(
-        &mut self,
-        candidates: &mut Candidates<'_>,
-        mut choosers: Vec<usize>,
-        fillings: &mut [Filling],
-        stations: &mut Stations,
-        travel: &mut T,
-    ) -> Vec<usize> {
-        let (mut choices, mut takers) = (BinaryHeap::new(), Vec::new());
-        let (backlog, entries) = (candidates.backlog, candidates.entries);
-        let mut misses = vec![0; self.seats.len()];
-        while takers.len() < entries.len() {
-            for seat in choosers.drain(..) {
-                let (filling, robot) = (&fillings[seat], &self.seats[seat].robot);
-                let suits = |entry: &Entry| {
-                    is_able(robot, &entry.one) && !filling.declined.contains(&entry.one.task.id())
-                };
-                let choice = filling.prefix.and_then(|(_, end)| {
-                    candidates.best(end, &self.seats[seat].schedule, stations, suits, travel)
-                });
-                // Robots at one depot all want the same task. If each chose again after each take, the work would grow
-                // with the square of the fleet. So one that has lost often goes first.
-                choices.extend(choice.map(|choice| Reverse((misses[seat] < MISSES, choice, seat))));
-            }
-            let Some(Reverse((_, choice, seat))) = choices.pop() else {
-                break;
+    /// Takes one short step. Returns the result after the last one.
+    pub(super) fn step(&mut self, plan: &mut Replanner, travel: &mut HeldUp<'_>) -> Option<Extension> {
+        if let Some(mut class) = self.class.take() {
+            let goes_on = match class.detours {
+                None => self.share_out(&mut class, plan, travel) || self.begin_detours(&mut class, plan, travel),
+                Some(_) => self.take_on_the_way(&mut class, plan, travel),
             };
-            let (entry, filling) = (entries[choice.task], &mut fillings[seat]);
-            misses[seat] = if candidates.is_taken(choice.task) {
-                misses[seat] + 1
+            if goes_on {
+                self.class = Some(class);
             } else {
-                0
+                let entries = class.candidates.entries.iter().enumerate();
+                let left = entries.filter(|(task, _)| !class.candidates.is_taken(*task));
+                self.note_homeless(left.map(|(_, entry)| &**entry), plan);
+            }
+        } else if let Some(entries) = self.classes.pop() {
+            self.begin_class(entries, plan, travel);
+        } else {
+            return Some(self.finish(plan));
+        }
+        None
+    }
+
+    fn begin_class(&mut self, entries: Vec<Arc<Entry>>, plan: &Replanner, travel: &mut HeldUp<'_>) {
+        travel.charge(LOOK * (2 * entries.len() + self.open.len()) as u32);
+        let (fillings, backlog) = (&mut self.fillings, &self.backlog);
+        self.open
+            .retain(|seat| plan.has_room(*seat, &mut fillings[*seat], entries[0].class, backlog));
+        let from = self.open.iter().map(|seat| fillings[*seat].free()).reduce(f64::min);
+        if from.is_none() && self.has_rest {
+            return self.note_homeless(entries.iter().map(|entry| &**entry), plan);
+        }
+        let mut candidates = Candidates::new(backlog.clone(), entries, from.unwrap_or(0.0), self.second);
+        if from.is_some() {
+            let ends = fillings.iter().filter_map(|filling| filling.prefix);
+            let ends: Vec<Place> = ends.map(|(_, end)| end.place).collect();
+            travel.charge(candidates.add_demand(&ends));
+        }
+        self.class = Some(Sharing {
+            candidates,
+            choosers: self.open.clone(),
+            choices: BinaryHeap::new(),
+            misses: vec![0; plan.seats.len()],
+            taken: 0,
+            detours: None,
+        });
+    }
+
+    /// Lets one robot choose, or takes the cheapest pair of a route's end and a task. Returns `false` if there is none.
+    fn share_out(&mut self, class: &mut Sharing, plan: &mut Replanner, travel: &mut HeldUp<'_>) -> bool {
+        if class.taken == class.candidates.entries.len() {
+            return false;
+        }
+        if let Some(seat) = class.choosers.pop() {
+            let (filling, own) = (&self.fillings[seat], &plan.seats[seat]);
+            let suits = |entry: &Entry| {
+                is_able(&own.robot, &entry.one) && !filling.declined.contains(&entry.one.task.id())
             };
-            if misses[seat] == 0 && self.append(seat, entry, filling, travel) {
-                candidates.take(choice.task);
-                stations.book(&entry.one.task);
-                takers.push(seat);
-            }
-            choosers.extend(self.has_room(seat, filling, entry.class, backlog).then_some(seat));
+            let best = |(_, end)| class.candidates.best(end, &own.schedule, &self.stations, suits, travel);
+            let choice = filling.prefix.and_then(best);
+            // Robots at one depot all want the same task. If each chose again after each take, the work would grow
+            // with the square of the fleet. So one that has lost often goes first.
+            let can_wait = class.misses[seat] < MISSES;
+            class.choices.extend(choice.map(|choice| Reverse((can_wait, choice, seat))));
+            return true;
         }
-        takers
+        let Some(Reverse((_, choice, seat))) = class.choices.pop() else {
+            return false;
+        };
+        if class.candidates.is_taken(choice.task) {
+            class.misses[seat] += 1;
+        } else {
+            class.misses[seat] = 0;
+            self.give(seat, choice.task, class, plan, travel);
+        }
+        let kind = class.candidates.entries[choice.task].class;
+        if plan.has_room(seat, &mut self.fillings[seat], kind, &self.backlog) {
+            class.choosers.push(seat);
+        }
+        true
     }
 
-    /// Puts tasks between those of full routes, where the detour is short and nothing holds robots up. Returns the robot of each task.
-    fn take_on_the_way<T: Travel + ?Sized>(
-        &mut self,
-        candidates: &mut Candidates<'_>,
-        fillings: &mut [Filling],
-        stations: &mut Stations,
-        travel: &mut T,
-    ) -> Vec<usize> {
-        let mut takers = Vec::new();
-        for (number, task) in self.on_the_way(candidates, travel) {
-            let (seat, filling) = (&self.seats[number], &mut fillings[number]);
-            let has_room =
-                filling.is_full && filling.lacks_charge.is_none() && seat.schedule.not_begun() < seat.room;
-            let (entry, end) = (
-                candidates.entries[task],
-                filling.prefix.map_or(0.0, |(_, end)| end.free),
-            );
-            if has_room
-                && !candidates.is_taken(task)
-                && entry.held_up + stations.overbooked(&entry.one.task, end) == 0.0
-                && self.append(number, entry, filling, travel)
+    fn give(&mut self, seat: usize, task: usize, class: &mut Sharing, plan: &mut Replanner, travel: &mut HeldUp<'_>) {
+        let entry = &class.candidates.entries[task];
+        travel.charge(super::PLACING);
+        if plan.append(seat, entry, &mut self.fillings[seat], travel) {
+            self.stations.book(&entry.one.task);
+            class.candidates.take(task);
+            class.taken += 1;
+            self.extension.tasks += 1;
+            self.extension.robots.insert(plan.seats[seat].robot.id());
+        }
+    }
+
+    /// Returns whether tasks of this class may go between those of full routes. Only the greatest class that is left
+    /// may, because its tasks pass none that matters more.
+    fn begin_detours(&mut self, class: &mut Sharing, plan: &Replanner, travel: &mut HeldUp<'_>) -> bool {
+        let has_rest = class.taken < class.candidates.entries.len();
+        if !self.has_rest && has_rest && self.fillings.iter().any(|filling| filling.is_full) {
+            self.has_rest = true;
+            class.detours = Some(Detours::new(plan, &class.candidates, travel));
+        }
+        class.detours.is_some()
+    }
+
+    /// Looks at one leg, or puts one task between those of a full route, where the detour is short and nothing holds
+    /// robots up. Returns `false` if nothing is left to do.
+    fn take_on_the_way(&mut self, class: &mut Sharing, plan: &mut Replanner, travel: &mut HeldUp<'_>) -> bool {
+        let Some(detours) = &mut class.detours else {
+            return false;
+        };
+        if detours.look(plan, &class.candidates, travel) {
+            return true;
+        }
+        let Some((number, task)) = detours.found.pop_front() else {
+            return false;
+        };
+        let (seat, filling, entry) = (&plan.seats[number], &self.fillings[number], &class.candidates.entries[task]);
+        let has_room = filling.is_full && filling.lacks_charge.is_none() && seat.schedule.not_begun() < seat.room;
+        if has_room
+            && !class.candidates.is_taken(task)
+            && entry.held_up + self.stations.overbooked(&entry.one.task, filling.free()) == 0.0
+        {
+            self.give(number, task, class, plan, travel);
+        }
+        true
+    }
+
+    /// Notes those of the tasks that are `left` for which no robot will have room later. This is decided at the end of
+    /// their class: a robot that fills up with tasks of a lesser class was not too full for these.
+    fn note_homeless<'a>(&mut self, left: impl Iterator<Item = &'a Entry>, plan: &Replanner) {
+        let fillings = &self.fillings;
+        // A robot with nothing to do would try the same few tasks in each revision, unless these get out of its way.
+        let is_idle = |seat: &usize| plan.seats[*seat].schedule.is_empty() && fillings[*seat].lacks_charge.is_none();
+        let idle = self.open.iter().copied().filter(is_idle);
+        let declined: SortedSet<&TaskId> = idle.flat_map(|seat| &fillings[seat].declined).collect();
+        let homeless =
+            left.filter(|entry| declined.contains(&entry.one.task.id()) || !plan.waits_for_room(entry, fillings));
+        self.extension.homeless.extend(homeless.map(|entry| entry.one.clone()));
+    }
+
+    fn finish(&mut self, plan: &mut Replanner) -> Extension {
+        for (seat, filling) in plan.seats.iter_mut().zip(&self.fillings) {
+            seat.room = seat.room.max(seat.schedule.not_begun());
+            if let Some(task) = filling.lacks_charge
+                && !filling.is_full
             {
-                candidates.take(task);
-                stations.book(&entry.one.task);
-                takers.push(number);
+                self.extension.lacks_charge.insert(seat.robot.id(), task);
             }
         }
-        takers
+        core::mem::take(&mut self.extension)
     }
+}
 
-    /// Lets those of the tasks wait in the plan that its auction or its search might place. The others would only take
-    /// the room of less urgent tasks.
-    pub(crate) fn admit<T: Travel + ?Sized>(&mut self, tasks: &[&TaskInPlan], travel: &mut T) {
-        for one in tasks {
-            if one.bound || self.seats.iter().any(|seat| is_able(&seat.robot, one)) {
-                self.add(one, travel);
-            }
+impl Replanner {
+    /// Lets a task wait in the plan if its auction or its search might place it. Any other would only take the room of
+    /// less urgent tasks.
+    pub(super) fn admit<T: Travel + ?Sized>(&mut self, one: &TaskInPlan, travel: &mut T) {
+        if one.bound || self.seats.iter().any(|seat| is_able(&seat.robot, one)) {
+            self.add(one, travel);
         }
     }
 

@@ -1,17 +1,19 @@
 //! The search of a large plan, one group of neighbouring robots at a time.
 
+use alloc::boxed::Box;
 use alloc::vec::Vec;
+use core::ops::ControlFlow;
 
 use serde::{Deserialize, Serialize};
 
 use super::Replanner;
 use super::seats::unable;
-use crate::allocate::improve::Cluster;
+use crate::allocate::improve::{Cluster, Improvement};
 use crate::allocate::search::Budget;
 use crate::ids::RobotId;
 use crate::schedule::Schedule;
 use crate::sorted::SortedSet;
-use crate::travel::{Travel, way};
+use crate::travel::{HeldUp, Travel, way};
 
 /// Rounds of search on one group of robots, if there are more, so that each gets its turn. From 500 to 2,000, routes
 /// hardly differ.
@@ -43,32 +45,76 @@ impl Effort {
     }
 }
 
-impl Replanner {
-    /// Searches the group around the robot `middle`, and no other. Returns the robots that need no further search,
-    /// which include `middle`, and the number of rounds.
-    pub(crate) fn search_around<T: Travel + ?Sized>(
-        &mut self,
-        middle: RobotId,
-        effort: Effort,
-        travel: &mut T,
-    ) -> (Vec<RobotId>, u64) {
-        let Some(middle) = self.places.get(&middle) else {
-            return (alloc::vec![middle], 0);
+/// The search of the group around one robot, in short steps.
+#[derive(Clone)]
+pub(crate) struct GroupSearch {
+    group: Vec<usize>,
+    /// The robots that need no further search afterwards, which include the one in the middle.
+    searched: Vec<RobotId>,
+    rounds: u64,
+    is_draft: bool,
+    improvement: Option<Box<Improvement>>,
+}
+
+impl GroupSearch {
+    pub(crate) const fn rounds(&self) -> u64 {
+        self.rounds
+    }
+
+    pub(crate) fn searched(&self) -> &[RobotId] {
+        &self.searched
+    }
+
+    /// Returns whether that was the last step, which has taken a better plan for the group over into `plan`.
+    pub(super) fn step(&mut self, plan: &mut Replanner, travel: &mut HeldUp<'_>) -> bool {
+        let rounds = self.rounds;
+        if rounds == 0 {
+            return true;
+        }
+        plan.is_new = self.is_draft;
+        let flow = plan.with_cluster(&self.group, |cluster| {
+            if self.improvement.is_none() {
+                self.improvement = Improvement::new(cluster).map(Box::new);
+            }
+            let Some(improvement) = &mut self.improvement else {
+                return ControlFlow::Break(None);
+            };
+            let flow = improvement.step(cluster, &mut |own| own as f64 / rounds as f64, travel);
+            travel.charge(improvement.take_work());
+            flow
+        });
+        let ControlFlow::Break(better) = flow else {
+            return false;
         };
-        let mut group = self.group_around(*middle, travel);
-        let planned = group.iter().map(|robot| self.seats[*robot].schedule.not_begun());
-        let rounds = effort.rounds_for(planned.sum::<usize>() + self.waiting.len().min(self.settings.group));
-        if rounds > 0 {
-            self.is_new = effort.is_draft;
-            self.improve_group(&group, &mut |own| own as f64 / rounds as f64, travel);
-            self.disband(travel);
-        }
-        if group.len() < self.seats.len() {
+        plan.take_over(&self.group, better);
+        plan.disband(travel);
+        true
+    }
+}
+
+impl Replanner {
+    /// Returns the search of the group around the robot `middle`.
+    pub(crate) fn group_search<T: Travel + ?Sized>(&self, middle: RobotId, effort: Effort, travel: &mut T) -> GroupSearch {
+        let mut search = GroupSearch {
+            group: Vec::new(),
+            searched: alloc::vec![middle],
+            rounds: 0,
+            is_draft: effort.is_draft,
+            improvement: None,
+        };
+        if let Some(middle) = self.places.get(&middle) {
+            let group = self.group_around(*middle, travel);
+            let planned = group.iter().map(|robot| self.seats[*robot].schedule.not_begun());
+            search.rounds = effort.rounds_for(planned.sum::<usize>() + self.waiting.len().min(self.settings.group));
             // Robots at the edge of the group have neighbours outside it, and get another turn.
-            group.truncate((group.len() * 3 / 4).max(1));
+            let inner = match group.len() < self.seats.len() {
+                true => (group.len() * 3 / 4).max(1),
+                false => group.len(),
+            };
+            search.searched = group[..inner].iter().map(|robot| self.seats[*robot].robot.id()).collect();
+            search.group = group;
         }
-        let searched = group.iter().map(|robot| self.seats[*robot].robot.id());
-        (searched.collect(), rounds)
+        search
     }
 
     /// Searches one group of robots after the other, those first that were changed.
@@ -86,20 +132,16 @@ impl Replanner {
                     .spent(rounds)
                     .max(if whole { 0.0 } else { own as f64 / most as f64 })
             };
-            self.improve_group(&group, &mut spent, travel);
+            let (better, _) = self.with_cluster(&group, |cluster| cluster.improve(&mut spent, travel));
+ self.take_over(&group, better);
             rounds = rounds.max(before + 1);
         }
     }
 
-    /// Searches one group, and takes over a better plan for it.
-    fn improve_group<T: Travel + ?Sized>(
-        &mut self,
-        group: &[usize],
-        spent: &mut dyn FnMut(u64) -> f64,
-        travel: &mut T,
-    ) {
+    /// Ends the search of a group, which may have found `better` schedules.
+    fn take_over(&mut self, group: &[usize], better: Option<Vec<Schedule>>) {
         group.iter().for_each(|robot| self.seats[*robot].changed = false);
-        let Some(schedules) = self.search_group(group, spent, travel) else {
+        let Some(schedules) = better else {
             return;
         };
         let routed: SortedSet<u32> = schedules.iter().flat_map(Schedule::keys).collect();
@@ -110,12 +152,7 @@ impl Replanner {
         self.waiting.retain(|key| !routed.contains(key));
     }
 
-    fn search_group<T: Travel + ?Sized>(
-        &self,
-        group: &[usize],
-        spent: &mut dyn FnMut(u64) -> f64,
-        travel: &mut T,
-    ) -> Option<Vec<Schedule>> {
+    fn with_cluster<R>(&self, group: &[usize], act: impl FnOnce(&Cluster<'_>) -> R) -> R {
         let able = |place: usize, key: u32| {
             let (seat, known) = (&self.seats[group[place]], &self.tasks[&key]);
             // What is of a team stays where it is: the others of it are elsewhere.
@@ -125,7 +162,7 @@ impl Replanner {
         let waiting = self.open().into_iter().take(self.settings.group);
         let cluster = Cluster {
             schedules: group.iter().map(|robot| &self.seats[*robot].schedule).collect(),
-            waiting: waiting.map(|key| self.tasks[&key].job.clone()).collect(),
+            waiting: waiting.map(|key| &self.tasks[&key].job).collect(),
             able: &able,
             room: &|place| {
                 let seat = &self.seats[group[place]];
@@ -142,8 +179,7 @@ impl Replanner {
             seed: self.settings.seed,
             warm: !self.is_new,
         };
-        let mut budget = |rounds: u64| spent(rounds);
-        cluster.improve(&mut budget, travel)
+        act(&cluster)
     }
 
     /// A robot that was changed, or whose turn it is, and those nearest to it, with as many tasks as a group has.

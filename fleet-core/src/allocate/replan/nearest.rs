@@ -1,6 +1,8 @@
 //! The task of one class that continues a route best: the nearest, unless another one loses more by waiting.
 
+use alloc::sync::Arc;
 use alloc::vec::Vec;
+use core::time::Duration;
 
 use ordered_float::OrderedFloat;
 
@@ -12,7 +14,10 @@ use crate::load::Load;
 use crate::place::{Place, Point};
 use crate::robot::Robot;
 use crate::schedule::Schedule;
-use crate::travel::{Nearest, Travel, way};
+use crate::travel::{HeldUp, Nearest, Travel, way};
+
+/// The work of passing over one task, for which the map need not be asked.
+const GLANCE: Duration = Duration::from_nanos(10);
 
 /// Where a route ends, and in how many seconds.
 #[derive(Clone, Copy)]
@@ -31,9 +36,10 @@ pub(super) struct Choice {
 }
 
 /// The tasks of one class.
-pub(super) struct Candidates<'a> {
-    pub(super) backlog: &'a Backlog,
-    pub(super) entries: &'a [&'a Entry],
+#[derive(Clone)]
+pub(super) struct Candidates {
+    pub(super) backlog: Arc<Backlog>,
+    pub(super) entries: Vec<Arc<Entry>>,
     places: Nearest,
     /// For each task: its price without the way there, infinite once it is taken, and the cost of a second of its wait.
     prices: Vec<(f64, f64)>,
@@ -42,10 +48,10 @@ pub(super) struct Candidates<'a> {
     second: f64,
 }
 
-impl<'a> Candidates<'a> {
+impl Candidates {
     /// Robots can begin with these `entries` in about `from` seconds. `second` is what a second of one robot costs all
     /// waiting tasks.
-    pub(super) fn new(backlog: &'a Backlog, entries: &'a [&'a Entry], from: f64, second: f64) -> Self {
+    pub(super) fn new(backlog: Arc<Backlog>, entries: Vec<Arc<Entry>>, from: f64, second: f64) -> Self {
         let span = backlog.span(entries.len());
         let stakes = entries.iter().map(|entry| backlog.stakes(entry, from, span));
         let stakes: Vec<_> = stakes.collect();
@@ -56,25 +62,23 @@ impl<'a> Candidates<'a> {
             prices.map(|(entry, one)| (of_class * entry.seconds / 2.0 - one.gain, one.delay + one.risk));
         let prices: Vec<(f64, f64)> = prices.collect();
         Candidates {
-            backlog,
-            entries,
-            places: Nearest::new(entries.iter().map(|entry| point(entry.first()))),
+ places: Nearest::new(entries.iter().map(|entry| point(entry.first()))),
             least: prices
                 .iter()
                 .map(|(price, _)| *price)
                 .fold(f64::INFINITY, f64::min),
             prices,
             second: second.max(of_class) + backlog.objective.makespan / backlog.robots,
+ backlog, entries,
         }
     }
 
-    /// Adds what each task is [in demand](demand) for, if routes end at `ends`.
-    pub(super) fn add_demand(&mut self, ends: &[Place]) {
+    /// Adds what each task is [in demand](demand) for, if routes end at `ends`. Returns the work that this took.
+    pub(super) fn add_demand(&mut self, ends: &[Place]) -> Duration {
+ let (demand, work) = demand::prices(&self.entries, ends);
         let metre = self.backlog.objective.travel + self.second / self.backlog.speed;
-        for ((price, _), metres) in self.prices.iter_mut().zip(demand::prices(self.entries, ends)) {
-            *price += metre * metres;
-            self.least = self.least.min(*price);
-        }
+        for ((price, _), metres) in self.prices.iter_mut().zip(demand) { *price += metre * metres; self.least = self.least.min(*price); }
+ work
     }
 
     pub(super) fn is_taken(&self, task: usize) -> bool {
@@ -89,13 +93,13 @@ impl<'a> Candidates<'a> {
     ///
     /// The map is asked only for tasks whose straight way is cheaper than the best task so far. O(tasks) at worst, and
     /// O(sqrt tasks) if they are spread evenly and only the way counts.
-    pub(super) fn best<T: Travel + ?Sized>(
+    pub(super) fn best(
         &self,
         end: End,
         schedule: &Schedule,
         stations: &Stations,
         suits: impl Fn(&Entry) -> bool,
-        travel: &mut T,
+        travel: &mut HeldUp<'_>,
     ) -> Option<Choice> {
         // If neither metres nor seconds have a price, the nearest task is still the best.
         let (speed, travel_cost) = (
@@ -110,14 +114,15 @@ impl<'a> Candidates<'a> {
             if scale * along + self.least > best.0 {
                 break;
             }
-            let (own, delay) = self.prices[task];
+            travel.charge(GLANCE);
+ let (own, delay) = self.prices[task];
             if (scale * along + own, task) >= best
                 || (scale * from.distance(to) + own, task) >= best
-                || !suits(self.entries[task])
+                || !suits(&self.entries[task])
             {
                 continue;
             }
-            let entry = self.entries[task];
+            let entry = &self.entries[task];
             let prices = entry.one.prices.as_ref();
             let longer = schedule
                 .own_price(prices)
@@ -155,20 +160,21 @@ impl<'a> Candidates<'a> {
 
     /// Returns the task that `suits` the robot and has the shortest ways `from` one place and on `to` another, if these
     /// are shorter than `most`.
-    pub(super) fn between<T: Travel + ?Sized>(
+    pub(super) fn between(
         &self,
         from: Place,
         to: Place,
         mut most: f64,
         suits: impl Fn(&Entry) -> bool,
-        travel: &mut T,
+        travel: &mut HeldUp<'_>,
     ) -> Option<usize> {
         let mut best = None;
         for (along, _, task) in self.places.outwards(point(from).x()) {
             if from.point().is_some() && along >= most {
                 break;
             }
-            let (task, entry) = (task as usize, self.entries[task as usize]);
+            let (task, entry) = (task as usize, &self.entries[task as usize]);
+ travel.charge(GLANCE);
             let may_be_less = straight(from, entry.first()) + straight(entry.last(), to) < most;
             if may_be_less
                 && !self.is_taken(task)

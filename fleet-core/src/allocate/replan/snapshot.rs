@@ -1,12 +1,13 @@
 //! A plan as plain data, from which a coordinator or a scheduler builds a [`Replanner`].
 
+use alloc::collections::VecDeque;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use ordered_float::OrderedFloat;
 use serde::{Deserialize, Serialize};
 
-use super::{KnownTask, Replanner, Replanning};
+use super::{KnownTask, PLACING, Replanner, Replanning};
 use crate::ids::{RobotId, TaskId};
 use crate::objective::Objective;
 use crate::place::Place;
@@ -17,7 +18,7 @@ use crate::sorted::{SortedMap, SortedSet};
 use crate::standing::Standing;
 use crate::task::Task;
 use crate::time::UtcTime;
-use crate::travel::Travel;
+use crate::travel::{HeldUp, Travel};
 
 /// The tasks of each robot, in order.
 pub(crate) type Routes = Vec<(RobotId, Vec<TaskId>)>;
@@ -74,44 +75,88 @@ fn cost_of_move(objective: &Objective, metres: f64, seconds: f64) -> f64 {
         + seconds * objective.tardiness
 }
 
-impl Snapshot {
-    /// Builds the plan: each task is on its former route if it fits there, or else with its holder, or waits.
-    pub(crate) fn into_plan<T: Travel + ?Sized>(self, travel: &mut T) -> Replanner {
-        let mut plan = Replanner::new(Replanning {
-            group: self.group,
-            stay: cost_of_move(&self.objective, 1.0, 1.0),
-            ..Replanning::new(self.objective)
+/// What of a snapshot is not yet in its plan. In the end, each task is on its former route if it fits there, or else
+/// with its holder, or waits.
+#[derive(Clone)]
+pub(super) struct Building {
+    now: UtcTime,
+    robots: VecDeque<RobotInPlan>,
+    tasks: VecDeque<TaskInPlan>,
+    routes: VecDeque<(RobotId, Vec<TaskId>)>,
+    held: VecDeque<(TaskId, RobotId)>,
+}
+
+impl Building {
+    /// Returns the empty plan too.
+    pub(super) fn new(snapshot: Snapshot) -> (Replanner, Self) {
+        let plan = Replanner::new(Replanning {
+            group: snapshot.group,
+            stay: cost_of_move(&snapshot.objective, 1.0, 1.0),
+            ..Replanning::new(snapshot.objective)
         });
-        for one in self.robots {
-            let (id, (place, at)) = (one.robot.id(), one.free);
-            if plan.join(one.robot, self.now).is_ok() {
-                plan.restart(id, Start::new(place, at), travel);
-                plan.set_waiting(id, one.waits_for_team);
-                plan.set_room(id, one.room);
-                if let Some(seat) = plan.seat(id) {
-                    seat.schedule.set_docks(&one.docks);
-                    seat.schedule
-                        .set_slowness(one.slowness.map_or(1.0, |factor| factor.0));
-                }
-            }
-        }
-        let mut held = Vec::new();
-        for one in self.tasks {
+        let building = Building {
+            now: snapshot.now,
+            robots: snapshot.robots.into(),
+            tasks: snapshot.tasks.into(),
+            routes: snapshot.routes.into(),
+            held: VecDeque::new(),
+        };
+        (plan, building)
+    }
+
+    /// Puts one robot, task or route into the plan. Returns whether nothing was left.
+    pub(super) fn step(&mut self, plan: &mut Replanner, travel: &mut HeldUp<'_>) -> bool {
+        if let Some(one) = self.robots.pop_front() {
+            travel.charge(PLACING);
+            plan.add_robot(one, self.now, travel);
+        } else if let Some(one) = self.tasks.pop_front() {
+            travel.charge(PLACING);
             if plan.add(&one, travel) {
-                held.extend(one.holder.map(|robot| (one.task.id(), robot)));
+                self.held.extend(one.holder.map(|robot| (one.task.id(), robot)));
+            }
+        } else if let Some((robot, tasks)) = self.routes.pop_front() {
+            travel.charge(PLACING * tasks.len() as u32);
+            plan.give_route(&tasks, robot, travel);
+        } else if let Some((task, robot)) = self.held.pop_front() {
+            plan.give(task, robot, travel);
+        } else {
+            return true;
+        }
+        false
+    }
+}
+
+impl Snapshot {
+    /// Takes these first tasks of routes out, as work that their robots do before. Each ends at a place and a time.
+    pub(crate) fn fix_first(&mut self, firsts: &SortedMap<TaskId, (RobotId, Place, UtcTime)>) {
+        let ends: SortedMap<RobotId, _> = firsts.values().map(|(robot, place, at)| (*robot, (*place, *at))).collect();
+        for one in &mut self.robots {
+            if let Some(end) = ends.get(&one.robot.id()) {
+                (one.free, one.room) = (*end, one.room.saturating_sub(1));
             }
         }
-        for (robot, tasks) in &self.routes {
-            plan.give_route(tasks, *robot, travel);
+        self.tasks.retain(|one| !firsts.contains_key(&one.task.id()));
+        for (_, tasks) in &mut self.routes {
+            tasks.retain(|task| !firsts.contains_key(task));
         }
-        for (task, robot) in held {
-            plan.give(task, robot, travel);
-        }
-        plan
     }
 }
 
 impl Replanner {
+    fn add_robot<T: Travel + ?Sized>(&mut self, one: RobotInPlan, now: UtcTime, travel: &mut T) {
+        let (id, (place, at)) = (one.robot.id(), one.free);
+        if self.join(one.robot, now).is_err() {
+            return;
+        }
+        self.restart(id, Start::new(place, at), travel);
+        self.set_waiting(id, one.waits_for_team);
+        self.set_room(id, one.room);
+        if let Some(seat) = self.seat(id) {
+            seat.schedule.set_docks(&one.docks);
+            seat.schedule.set_slowness(one.slowness.map_or(1.0, |factor| factor.0));
+        }
+    }
+
     /// Lets a task wait in the plan. Returns `false` if the plan has it already, or there is no way between its stops.
     pub(super) fn add<T: Travel + ?Sized>(&mut self, one: &TaskInPlan, travel: &mut T) -> bool {
         let id = one.task.id();

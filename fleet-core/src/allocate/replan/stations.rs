@@ -8,7 +8,7 @@ use crate::sorted::SortedMap;
 use crate::task::Task;
 
 /// Empty without traffic control.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(super) struct Stations {
     /// The seconds from the end of one robot's work to the beginning of the next robot's.
     change: Option<f64>,

@@ -70,6 +70,7 @@ mod near;
 mod parallel;
 mod part;
 mod partwise;
+mod paused;
 mod reasons;
 mod recreate;
 mod reorder;
@@ -92,6 +93,7 @@ pub use model::Model;
 #[cfg(feature = "parallel")]
 pub use parallel::best_of;
 pub use partwise::Partwise;
+pub(crate) use paused::Paused;
 pub use reasons::Reason;
 pub use spec::{Rate, Robot, Stop, Task, Weights};
 pub use ways::Ways;
@@ -140,7 +142,16 @@ struct Best {
     charges: Vec<Vec<Charge>>,
 }
 
+/// One run of a search, from hot to cold.
+#[derive(Clone)]
+struct Run {
+    heat: Temperatures,
+    /// The rounds and the spent part of the budget when the run began.
+    first: Option<(u64, f64)>,
+}
+
 /// How hot it is.
+#[derive(Clone)]
 struct Temperatures {
     hot: f64,
     cold: f64,
@@ -299,25 +310,36 @@ impl<'a> Search<'a> {
     /// If `spent` depends only on the rounds, such as `|rounds| rounds as f64 / 10_000.0`, the result is the same on
     /// every machine. If it depends on a clock, it is not.
     pub fn run(&mut self, mut spent: impl FnMut(u64) -> f64) {
-        let heat = self.temperatures();
-        self.current = self.counted(self.state.cost(self.model));
-        let mut first = None;
+        let mut run = self.begin_run();
         loop {
             let part = spent(self.rounds);
             if part >= 1.0 {
                 return;
             }
-            let (before, begun) = *first.get_or_insert((self.rounds, part));
-            let temperature = heat.at(part, whole_budget(self.rounds - before, part - begun));
-            let mut whole = 0;
-            for _ in 0..ROUNDS {
-                self.round(temperature);
-                whole += u64::from(self.state.absent.len() <= self.best.absent.len());
-            }
-            if let Some(lenience) = &mut self.lenience {
-                lenience.adjust(whole);
-                self.current = self.counted(self.state.cost(self.model));
-            }
+            self.go_on(&mut run, part);
+        }
+    }
+
+    fn begin_run(&mut self) -> Run {
+        self.current = self.counted(self.state.cost(self.model));
+        Run {
+            heat: self.temperatures(),
+            first: None,
+        }
+    }
+
+    /// Takes the rounds until the next look at the budget, of which this `part` is spent.
+    fn go_on(&mut self, run: &mut Run, part: f64) {
+        let (before, begun) = *run.first.get_or_insert((self.rounds, part));
+        let temperature = run.heat.at(part, whole_budget(self.rounds - before, part - begun));
+        let mut whole = 0;
+        for _ in 0..ROUNDS {
+            self.round(temperature);
+            whole += u64::from(self.state.absent.len() <= self.best.absent.len());
+        }
+        if let Some(lenience) = &mut self.lenience {
+            lenience.adjust(whole);
+            self.current = self.counted(self.state.cost(self.model));
         }
     }
 

@@ -115,7 +115,7 @@ fn act(
         config: &CONFIG,
         scheme: &CONFIG.scheme,
         allocator: None,
-        travel: HeldUp::new(&mut Euclidean, None),
+        travel: HeldUp::new(&mut Euclidean, &mut Default::default(), None),
         out: &mut out,
     });
     while let Some(output) = out.next() {

@@ -7,6 +7,7 @@
 use alloc::borrow::Cow;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
+use core::time::Duration;
 
 use ordered_float::OrderedFloat;
 
@@ -28,12 +29,18 @@ use crate::sorted::{SortedMap, SortedSet};
 use crate::task::Task;
 use crate::time::Time;
 use crate::transport::Class;
-use crate::travel::Travel;
+use crate::travel::{AT_ONCE, Travel};
+
+/// The work of one bid, beside its questions to the map.
+const BID: Duration = Duration::from_micros(2);
 
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Bidder {
     /// Tasks for sale, by coordinator and lot.
     lots: SortedMap<(NodeId, u32), Offered>,
+    /// Announced lots that did not fit into the call that brought them, and when the robot goes on with them.
+    unpriced: SortedMap<(NodeId, u32), Lot>,
+    due: Time,
     /// What the coordinator's plan gives to this robot, in order.
     advised: Vec<TaskId>,
 }
@@ -65,6 +72,7 @@ impl Bidder {
     pub(super) fn forget_before(&mut self, from: NodeId, first_open: u32) {
         self.lots
             .retain(|(node, lot), _| *node != from || *lot >= first_open);
+ self.unpriced.retain(|(node, lot), _| *node != from || *lot >= first_open);
     }
 
     /// Answers to all lots that the robot has the abilities for. On the others the coordinator needs no answer: it
@@ -77,13 +85,42 @@ impl Bidder {
         service: &Service,
         cx: &mut Context<'_>,
     ) {
-        let mut numbers = Vec::with_capacity(lots.len());
         for lot in lots {
-            if work.robot().lacks(lot.task.needs()).is_none() {
-                numbers.push(lot.number);
-                self.learn(from, lot, work, cx);
+            if work.robot().lacks(lot.task.needs()).is_none() && self.unpriced.len() < cx.config.limits.lots {
+                self.unpriced.insert((from, lot.number), lot);
             }
         }
+        self.price_lots(from, work, service, cx);
+    }
+
+    /// Goes on with the lots that are left, if that is due.
+    pub(super) fn handle_timeout(&mut self, work: &mut Work, service: &Service, cx: &mut Context<'_>) {
+        if let Some((from, _)) = self.unpriced.keys().next().copied()
+            && self.due <= cx.now.time
+        {
+            self.price_lots(from, work, service, cx);
+        }
+    }
+
+    pub(super) fn next_timeout(&self) -> Time {
+        if self.unpriced.is_empty() { Time::NEVER } else { self.due }
+    }
+
+    /// Answers as many lots of `from` as fit into this call.
+    fn price_lots(&mut self, from: NodeId, work: &mut Work, service: &Service, cx: &mut Context<'_>) {
+        let mut numbers = Vec::new();
+        while numbers.is_empty() || !cx.travel.is_spent() {
+            let next = self.unpriced.range((from, 0)..=(from, u32::MAX)).next().map(|(key, _)| *key);
+            let Some(lot) = next.and_then(|key| self.unpriced.remove(&key)) else {
+                break;
+            };
+            numbers.push(lot.number);
+            // A task with one stop has no way of its own, but its bid will ask for the way there.
+            cx.travel.expect(lot.task.stops()[0].place);
+            cx.travel.charge(BID);
+            self.learn(from, lot, work, cx);
+        }
+        self.due = if self.unpriced.is_empty() { Time::ZERO } else { cx.now.time + AT_ONCE };
         let bids = self.answers(from, &numbers, work, service, cx);
         send_bids(from, bids, cx);
     }

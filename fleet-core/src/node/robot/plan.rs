@@ -280,7 +280,8 @@ impl Plan {
         };
         let tasks = self.schedule.not_begun() as u64;
         let rounds = (ROUNDS * tasks).min(ROUNDS * LONG.pow(3) / tasks.pow(2));
-        let better = cluster.improve(&mut Rounds(rounds), &mut cx.travel);
+        let (better, work) = cluster.improve(&mut Rounds(rounds), &mut cx.travel);
+        cx.travel.charge(work);
         if let Some(schedule) = better.and_then(|mut schedules| schedules.pop()) {
             self.schedule = schedule;
         }

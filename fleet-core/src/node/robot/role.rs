@@ -193,6 +193,7 @@ impl RobotRole {
     pub(crate) fn handle_timeout(&mut self, cx: &mut Context<'_>) {
         self.step_commitments(cx);
         self.work.give_up_overdue(cx);
+        self.bidder.handle_timeout(&mut self.work, &self.service, cx);
         energy::watch(&mut self.work, &self.service, cx);
         self.work.steer(&self.service, cx);
         if cx.now.time >= self.heartbeats.due() || self.work.tasks().has_new_claim() {
@@ -202,7 +203,7 @@ impl RobotRole {
 
     pub(crate) fn next_timeout(&self, config: &Config) -> Time {
         let due = self.heartbeats.due().min(self.work.commitments().due());
-        self.work.tasks().next_expiry(config).min(due)
+        self.work.tasks().next_expiry(config).min(due).min(self.bidder.next_timeout())
     }
 
     fn steer_and_claim(&mut self, cx: &mut Context<'_>) {

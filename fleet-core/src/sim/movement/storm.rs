@@ -266,7 +266,7 @@ impl FloorStorm {
             watch.coverage.count(name, 1);
         }
         let (broken, over) =
-            match Sim::new(self.storm.setup()).and_then(|sim| sim.with_movement(self.rules.clone())) {
+            match Sim::new(self.storm.setup()).and_then(|sim| sim.with_drawn_cores(self.storm.seed).with_movement(self.rules.clone())) {
                 Ok(mut sim) => {
                     let broken = self.go(&mut sim, &mut watch).err();
                     let covered = watch

@@ -250,7 +250,7 @@ impl Coordinator {
             return;
         };
         // Every lease of it counts from a heartbeat that was heard by then.
-        let free = member.heard() + cx.config.lease.guard();
+        let free = (member.heard() + cx.config.lease.guard()).max(self.grace);
         if cx.now.time < free {
             self.timers.set(free, Timer::Silent(robot));
             return;

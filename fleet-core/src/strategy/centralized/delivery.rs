@@ -81,10 +81,7 @@ impl Delivery {
         let now = cx.now.time;
         let [repeats, dispatches] =
             [&mut self.repeats, &mut self.dispatches].map(|due| due.take_if(|due| *due <= now));
-        // The end of a draft begins the delivery anew.
-        let Some(plan) = horizon.plan() else {
-            return Dispatch::default();
-        };
+        let plan = horizon.plan();
         if repeats.is_some() {
             self.advise(plan, true, facts, market, cx);
         }

@@ -73,6 +73,7 @@ mod timers;
 mod trouble;
 mod waiting;
 
+use alloc::boxed::Box;
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 use core::time::Duration;
@@ -92,7 +93,7 @@ use shortlists::Shortlists;
 use timers::{Timer, Timers};
 
 pub(crate) use self::services::Coverage;
-use crate::allocate::PlanReply;
+use crate::allocate::{PlanReply, Planning};
 use crate::condition::Condition;
 use crate::config::Config;
 use crate::context::{Context, Moment};
@@ -132,6 +133,8 @@ pub(crate) struct Coordinator {
     duplicates: SortedSet<(TaskId, RobotId)>,
     /// What robots tell, if it began without the memory of a former start.
     recall: Option<Recall>,
+    /// Until when no robot counts as lost, because this node has stood still.
+    grace: Time,
 }
 
 impl Coordinator {
@@ -153,6 +156,7 @@ impl Coordinator {
             decisions: VecDeque::new(),
             duplicates: SortedSet::new(),
             recall: None,
+            grace: Time::ZERO,
         }
     }
 
@@ -239,6 +243,20 @@ impl Coordinator {
 
     pub(crate) fn handle_plan(&mut self, reply: PlanReply) {
         self.horizon.handle_reply(reply);
+    }
+
+    pub(crate) fn lend_job(&mut self, ticket: u64) -> Option<Box<Planning>> {
+        self.horizon.lend(ticket)
+    }
+
+    pub(crate) fn take_job_back(&mut self, ticket: u64, planning: Box<Planning>, now: Time) {
+        self.horizon.take_back(ticket, planning, now);
+    }
+
+    /// This node has stood still. `excuse` moves the time at which a witness was heard, and no robot is lost before `end`.
+    pub(crate) fn excuse(&mut self, excuse: &dyn Fn(&mut Time), end: Time) {
+        self.facts.witness.excuse(excuse);
+        self.grace = end;
     }
 
     pub(crate) fn record(&self, task: TaskId) -> Option<&TaskRecord> {

@@ -90,17 +90,17 @@ impl Coordinator {
     pub(super) fn plan_and_deliver(&mut self, cx: &mut Context<'_>) {
         let is_revised = self.revise_plan(cx);
         let facts = &self.facts;
-        if let Some(plan) = self.horizon.plan().filter(|_| is_revised) {
-            self.delivery.begin(plan, facts, &self.market, cx);
+        if is_revised {
+ self.delivery.begin(self.horizon.plan(), facts, &self.market, cx);
             self.shortlists.note_change();
         }
         let dispatch = self.delivery.step(&self.horizon, facts, &self.market, cx);
         self.sell(dispatch, cx);
     }
 
-    /// Revises the plan if that is due. Returns whether there is a new one.
+    /// Revises the plan, as far as that is due and fits into this call. Returns whether there is a new one.
     fn revise_plan(&mut self, cx: &mut Context<'_>) -> bool {
-        let is_due = self.horizon.next_timeout().is_some_and(|due| due <= cx.now.time);
+        let is_due = self.horizon.is_revision_due(cx.now.time);
         if let Some(until) = is_due.then(|| self.ask_for_prices(cx)).flatten() {
             self.horizon.put_off(until);
             return false;

@@ -46,7 +46,7 @@ impl Coordinator {
         let mut prices = core::mem::take(&mut self.facts.prices);
         let (facts, room) = (&self.facts, prices.room(cx));
         let mut routes = SortedMap::<RobotId, Vec<TaskId>>::new();
-        for (task, robot) in self.horizon.planned() {
+        for (task, robot) in self.horizon.plan().tasks() {
             routes.entry(robot).or_default().push(task);
         }
         let planned = routes.values().flatten().copied();

@@ -3,6 +3,7 @@
 use alloc::boxed::Box;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
+use core::time::Duration;
 
 use super::Distributed;
 use super::bidding::{Claims, STRAY};
@@ -22,9 +23,13 @@ use crate::sorted::SortedMap;
 use crate::standing::Standing;
 use crate::task::Task;
 use crate::time::{UtcTime, pause};
+use crate::travel::{AT_ONCE, HeldUp};
 
 /// An idle robot with an empty battery looks at this many tasks before it believes that it must charge.
 const LOOKED_AT: usize = 16;
+
+/// The work of looking at one task, beside the questions to the map.
+const LOOK: Duration = Duration::from_micros(1);
 
 /// The robot on this node, as far as it is needed here.
 pub(crate) trait Robot {
@@ -184,19 +189,28 @@ impl Distributed {
             self.consensus.think(now, &mut cx.travel);
             self.agenda.look_at_all(&self.board);
         }
-        for task in self.agenda.take_to_look_at() {
+        let mut tasks = self.agenda.take_to_look_at().into_iter();
+        while let Some(task) = tasks.next() {
             if self.has_moved_on(task) {
                 robot.let_go(task, cx);
             }
+            cx.travel.charge(LOOK);
             self.look_at(task, robot, cx);
+            if cx.travel.is_spent() {
+                self.agenda.look_at(tasks);
+                return self.agenda.think_by(now + AT_ONCE);
+            }
         }
         self.see_claims(robot, cx);
-        if self.bidding.see_holdups(cx.travel.holdups()) {
-            self.consensus.remeasure(&mut cx.travel);
-        }
-        if self.bidding.takes_plan(cx) {
-            let plan = robot.plan(cx);
-            self.consensus.rebase(plan, &mut cx.travel);
+        // A new plan makes all prices unknown, so a choice that has begun is finished first.
+        if !self.consensus.is_interrupted() {
+            if self.bidding.see_holdups(cx.travel.holdups()) {
+                self.consensus.remeasure(&mut cx.travel);
+            }
+            if self.bidding.takes_plan(cx) {
+                let plan = robot.plan(cx);
+                self.consensus.rebase(plan, &mut cx.travel);
+            }
         }
         let room = if self.holds_back { 0 } else { room };
         // Who is advised does its part, and no more than one task that nobody else came for.
@@ -204,8 +218,9 @@ impl Distributed {
         self.consensus
             .set_limit(room.min(most.unwrap_or(cx.config.limits.bundle)));
         self.consensus.set_bound(robot.waits_for_team());
-        self.consensus.think(now, &mut cx.travel);
-        self.claim_what_is_settled(robot, cx);
+        self.consensus.think_until(now, &mut cx.travel, HeldUp::is_spent);
+ if self.consensus.is_interrupted() { return self.agenda.think_by(now + AT_ONCE); }
+ self.claim_what_is_settled(robot, cx);
         let idle = room > 0 && self.bidding.claimed().is_empty() && self.consensus.choices().next().is_none();
         if room > 0 && robot.has_time_to_charge(cx.now.utc) && self.consensus.choices().next().is_none() {
             self.see_whether_it_starves(robot, cx);
@@ -250,7 +265,8 @@ impl Distributed {
                 let known = self.consensus.urgency(task);
                 if known.is_none() || urgency.is_some_and(|urgency| known != Some(urgency)) {
                     let standing = self.bidding.standing(&content, submitted, cx);
-                    let key = robot.new_key();
+                    cx.travel.expect(content.stops()[0].place);
+ let key = robot.new_key();
                     let job = robot.job(key, &content, &standing, cx);
                     self.consensus
                         .open(task, urgency.unwrap_or(standing.urgency), job);

@@ -59,6 +59,10 @@ impl FarWays {
         self.room = ((budget - self.pairs.most_bytes()) / field).max(1);
     }
 
+    pub(super) const fn vertices(&self) -> usize {
+        self.links.len()
+    }
+
     pub(super) fn stats(&self) -> CacheStats {
         CacheStats {
             fields: self.fields.len(),

@@ -40,6 +40,10 @@ impl NearWays {
         self.cache.set_budget(budget);
     }
 
+    pub(super) const fn vertices(&self) -> usize {
+        self.steps.cells.len()
+    }
+
     pub(super) fn stats(&self) -> CacheStats {
         self.cache.stats()
     }

@@ -6,7 +6,7 @@ use super::far::FarWays;
 use super::near::NearWays;
 use super::{Cell, GridMap};
 use crate::place::{Place, Point};
-use crate::travel::{CacheStats, DEFAULT_CACHE_BYTES, PlaceError, Travel};
+use crate::travel::{CacheStats, Costs, DEFAULT_CACHE_BYTES, PlaceError, Travel};
 
 /// No way.
 const NONE: u32 = u32::MAX;
@@ -138,6 +138,13 @@ impl Travel for GridTravel {
         }
         push_straight(&mut points, to.point().unwrap_or_else(|| self.map.centre(last)));
         Some(points)
+    }
+
+    fn costs(&self) -> Costs {
+        Costs::of_fields(match &self.ways {
+            Ways::Near(ways) => 4 * ways.vertices() as u64,
+            Ways::Far(ways) => 150 * ways.vertices() as u64,
+        })
     }
 
     fn prepare(&mut self, place: Place) {

@@ -7,10 +7,12 @@ use super::work::Work;
 use super::{Facts, Horizon};
 use crate::allocate::{Extension, Replanner};
 use crate::context::Context;
-use crate::ids::TaskId;
+use crate::ids::{RobotId, TaskId};
 use crate::membership::Member;
+use crate::place::Place;
 use crate::schedule::Schedule;
-use crate::sorted::SortedSet;
+use crate::sorted::{SortedMap, SortedSet};
+use crate::time::UtcTime;
 use crate::travel::way;
 
 /// A robot gets this many tasks at a time. From 3 to 6, routes hardly differ. With fewer, a lost message leaves a robot
@@ -24,7 +26,7 @@ impl Horizon {
     pub(super) fn commit(
         &mut self,
         timed: &Replanner,
-        extension: &Extension<'_>,
+        extension: &Extension,
         work: &Work<'_>,
         facts: &Facts,
         cx: &mut Context<'_>,
@@ -54,15 +56,41 @@ impl Horizon {
         auctioned.extend(fellows);
         let mut named = SortedSet::new();
         auctioned.retain(|task| named.insert(*task));
+        // The search of a draft may yet find places for them.
+        if self.search.is_draft() { auctioned.clear(); }
         let has_backlog = work.len() > self.plan.tasks().count();
         self.plan.close(auctioned, !idle.is_empty(), has_backlog);
         let mut waits = false;
         for (robot, schedule) in timed.schedules() {
             let (tasks, puts_off) = self.next_tasks((timed, schedule), &idle, work, facts, cx);
-            self.plan.commit(robot.id(), tasks);
+            let most = match self.search.is_draft() { true => self.of_draft(robot.id(), work, facts, cx), false => tasks };
+ self.plan.commit(robot.id(), tasks.min(most));
             waits |= puts_off;
         }
         waits
+    }
+
+    /// Returns how many tasks of a draft a robot is to have: those that it has, or else one to begin with. A robot at
+    /// work waits for the search, unless its next task is urgent.
+    fn of_draft(&self, robot: RobotId, work: &Work<'_>, facts: &Facts, cx: &Context<'_>) -> usize {
+        let route = self.plan.route(robot);
+        let held = route.iter().take_while(|task| work.held.get(task) == Some(&robot));
+        let is_free = |member: &Member| member.holds.iter().all(|task| work.held.contains_key(task));
+        let first = route.first().and_then(|task| facts.record(*task));
+        let is_due = first.is_some_and(|record| {
+            let is_urgent = self.peers.standing(record, facts, cx).haste() > 0.0;
+            !facts.is_bound(record.task.id()) && (is_urgent || facts.members.get(robot).is_some_and(is_free))
+        });
+        held.count().max(usize::from(is_due))
+    }
+
+    /// Returns the first task of each route if it is committed, with its robot, and where and when it ends.
+    pub(super) fn first_tasks(&self, timed: &Replanner, facts: &Facts) -> SortedMap<TaskId, (RobotId, Place, UtcTime)> {
+        let firsts = timed.schedules().filter_map(|(robot, schedule)| {
+            let visit = schedule.visits().find(|visit| visit.last)?;
+            Some((timed.task(visit.key)?.id(), (robot.id(), visit.place, visit.end)))
+        });
+        firsts.filter(|(task, _)| self.plan.is_due(*task) && !facts.is_bound(*task)).collect()
     }
 
     /// Returns how many of the first tasks of a schedule are committed, and whether a task is worth waiting with.

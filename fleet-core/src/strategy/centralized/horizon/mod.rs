@@ -2,6 +2,7 @@
 //!
 //! Each revision keeps the routes of the last one, fills them up from all open tasks by urgency and nearness, and
 //! searches for better routes. Its work depends on the number of robots, and only a little on how many tasks wait.
+//! A revision that does not fit into one call goes on in the next ones, and the last plan holds meanwhile.
 //! This file decides when the plan is revised. What becomes of a [`Plan`] is up to [delivery](super::delivery).
 
 mod arrivals;
@@ -11,11 +12,13 @@ mod peers;
 mod plan;
 mod resume;
 mod revise;
+mod running;
 mod scheduler;
 mod search;
 mod start;
 mod work;
 
+use alloc::boxed::Box;
 use core::time::Duration;
 
 use ordered_float::OrderedFloat;
@@ -24,12 +27,14 @@ use arrivals::Arrivals;
 use limits::Limits;
 use peers::Peers;
 pub(super) use plan::Plan;
+use revise::{Rest, Revision};
+use running::Running;
 use search::Search;
 use work::Work;
 
 use super::facts::Facts;
 use super::market::Market;
-use crate::allocate::PlanReply;
+use crate::allocate::{PlanReply, Planning};
 use crate::config::Config;
 use crate::context::Context;
 use crate::ids::{RobotId, TaskId};
@@ -59,6 +64,7 @@ pub(super) struct Horizon {
     arrivals: Arrivals,
     limits: Limits,
     search: Search,
+    revision: Option<(Box<Revision>, Running)>,
     /// When the plan was revised, until when only urgent tasks bring about another revision, and when the next one is.
     revised: Time,
     backoff_until: Time,
@@ -124,7 +130,8 @@ impl Horizon {
     /// A task is open. Returns `true` if the plan has called it back, and so knows already who is to have it.
     pub(super) fn see_open(&mut self, task: TaskId, facts: &Facts, cx: &Context<'_>) -> bool {
         let (holder, planned) = (self.held.remove(&task), self.plan.robot_of(task));
-        let is_called_back = holder.is_some() && planned.is_some() && holder != planned;
+        if let Some((revision, _)) = &mut self.revision { revision.held.remove(&task); }
+ let is_called_back = holder.is_some() && planned.is_some() && holder != planned;
         if !is_called_back {
             let is_urgent = |record: &TaskRecord| self.peers.standing(record, facts, cx).haste() > 0.0;
             let earliest = match facts.record(task).is_some_and(is_urgent) {
@@ -145,7 +152,8 @@ impl Horizon {
         facts: &Facts,
         cx: &Context<'_>,
     ) {
-        let was_known = self.knows_holder(task, robot);
+        if let Some((revision, _)) = &mut self.revision { revision.missed.insert(task, Some((robot, has_begun))); }
+ let was_known = self.knows_holder(task, robot);
         match self.plan.robot_of(task) {
             Some(planned) if planned != robot && (has_begun || !was_known) => self.stir(planned, facts, cx),
             None if !has_begun && !was_known && facts.plans_for_all(cx.now.time) => {
@@ -157,7 +165,8 @@ impl Horizon {
 
     /// A task has ended, is paused, or went unsold.
     pub(super) fn see_gone(&mut self, task: TaskId, facts: &Facts, cx: &Context<'_>) {
-        self.held.remove(&task);
+        if let Some((revision, _)) = &mut self.revision { revision.missed.insert(task, None); }
+ self.held.remove(&task);
         if let Some(robot) = self.plan.remove(task) {
             self.stir(robot, facts, cx);
         }
@@ -174,8 +183,7 @@ impl Horizon {
     }
 
     pub(super) fn handle_reply(&mut self, reply: PlanReply) {
-        self.search.receive(reply);
-        if self.search.is_unfinished() {
+        if self.search.receive(reply) {
             self.revise_by(self.revised + PAUSE);
         }
     }
@@ -183,20 +191,14 @@ impl Horizon {
 
 /// The plan.
 impl Horizon {
-    /// `None` while a mostly new plan is being searched.
-    pub(super) fn plan(&self) -> Option<&Plan> {
-        (!self.search.is_draft()).then_some(&self.plan)
-    }
-
-    /// All planned tasks, each with its robot. Those of a draft are among them.
-    pub(super) fn planned(&self) -> impl Iterator<Item = (TaskId, RobotId)> + '_ {
-        self.plan.tasks()
+    pub(super) const fn plan(&self) -> &Plan {
+        &self.plan
     }
 
     /// Whether the plan has seen this task, and has it wait.
     pub(super) fn keeps_waiting(&self, task: TaskId, facts: &Facts, now: Time, config: &Config) -> bool {
-        let is_about_to_plan = self.due.is_some_and(|due| due <= now + config.gather);
-        !is_about_to_plan && self.plan().is_some_and(|plan| !plan.is_due(task)) && facts.plans_for_all(now)
+        let is_about_to_plan = self.revision.is_some() || self.due.is_some_and(|due| due <= now + config.gather);
+        !is_about_to_plan && !self.search.is_draft() && !self.plan.is_due(task) && facts.plans_for_all(now)
     }
 
     /// Whether the plan knows that `robot` has a task.
@@ -209,43 +211,110 @@ impl Horizon {
         self.peers.standing(record, facts, cx)
     }
 
-    pub(super) const fn next_timeout(&self) -> Option<Time> {
-        self.due
+    pub(super) fn next_timeout(&self) -> Option<Time> {
+        let own = match &self.revision {
+            // The fleet waits for a revision, so it goes before a search.
+            Some((_, running)) if running.is_here() => return Some(running.due()),
+            Some((_, running)) => Some(running.due()),
+            None => self.due,
+        };
+        own.into_iter().chain(self.search.next_timeout()).min()
     }
 
-    /// Revises the plan if that is due. Returns whether there is a new one to deliver.
+    /// Whether the next [`step`](Self::step) begins a revision.
+    pub(super) fn is_revision_due(&self, now: Time) -> bool {
+        self.revision.is_none() && self.due.is_some_and(|due| due <= now)
+    }
+
+    /// Does a slice of what is due. Returns whether there is a new plan to deliver.
     pub(super) fn step(&mut self, facts: &Facts, market: &Market, cx: &mut Context<'_>) -> bool {
         let now = cx.now.time;
-        if self.due.take_if(|due| *due <= now).is_none() {
+        if self.next_timeout().is_none_or(|due| now < due) {
             return false;
         }
         if !facts.plans_for_any(now) || (cx.allocator.is_some() && facts.sells()) {
-            (self.plan, self.held) = Default::default();
+            (self.plan, self.held, self.revision, self.due) = Default::default();
             self.search.stop();
             return true;
         }
-        let reply = self.search.awaits_reply(now).filter(|_| self.search.is_draft());
-        if let Some(later) = reply.or(Some(facts.complete_from(cx.config)).filter(|from| now < *from)) {
-            self.revise_by(later);
+        if self.revision.take_if(|(_, running)| running.is_lost(now)).is_some() {
+            self.revise_by(now);
+        }
+        let mut work = None;
+        if self.is_revision_due(now) {
+            self.due = Some(facts.complete_from(cx.config)).filter(|from| now < *from);
+            if self.due.is_some() {
+                return false;
+            }
+            // News during the revision will be due as if it had ended now, and had been as large as the last one.
+            (self.revised, self.backoff_until) = (now, now + self.backoff_until.since(self.revised));
+            self.revision = Some(self.begin(work.insert(Work::of(facts, market, cx)), facts, market, cx));
+        } else if !self.revision.as_ref().is_some_and(|(_, running)| running.is_here()) {
+            if self.search.advance(cx) {
+                self.revise_by(self.revised + PAUSE);
+            }
             return false;
         }
-        let work = Work::of(facts, market, now);
-        let rest = self.revise(&work, facts, market, cx);
-        let further = rest.size.saturating_sub(revise::GROUP.0) / TASKS_PER_PAUSE;
-        let pause = match self.search.is_draft() {
+        while let Some((revision, running)) = self.revision.take() {
+            let planning = match running.advance(cx) {
+                Ok(planning) => planning,
+                Err(running) => {
+                    self.revision = Some((revision, running));
+                    break;
+                }
+            };
+            let work = work.get_or_insert_with(|| Work::of(facts, market, cx));
+            if revision.is_filled {
+                self.end(*revision, &planning, work, facts, cx);
+                return true;
+            }
+            self.revision = Some(self.go_on(revision, planning, work, facts, cx));
+        }
+        false
+    }
+
+    /// Takes over the result of a revision, and decides when the next one is.
+    fn end(&mut self, revision: Revision, planning: &Planning, work: &Work<'_>, facts: &Facts, cx: &mut Context<'_>) {
+        let now = cx.now.time;
+        let (Rest { size, has_more, waits }, missed) = self.finish(revision, planning, work, facts, cx);
+        let (reply, searches_on) = (self.search.awaits_reply(now), self.search.has_next_step(now));
+        let further = size.saturating_sub(revise::GROUP.0) / TASKS_PER_PAUSE;
+        let pause = match self.search.is_draft() && searches_on {
             true => PAUSE,
             false => (PAUSE * (1 + further as u32)).min(cx.config.reoffer),
         };
+        let news = self.due.map(|due| due + now.since(self.revised));
         (self.revised, self.backoff_until) = (now, now + pause);
-        let reply = self.search.awaits_reply(now);
-        let searches_on = reply.is_none() && self.search.is_unfinished();
-        let again = (rest.has_more || searches_on).then_some(self.backoff_until);
-        let looks_again = rest.waits.then(|| now + cx.config.heartbeat);
+        let again = (has_more || searches_on).then_some(self.backoff_until);
+        let looks_again = waits.then(|| now + cx.config.heartbeat);
         // With its release a task passes those that are less urgent.
         let releases = work.open.iter().filter_map(|record| record.task.release());
         let release = releases.filter(|release| *release > cx.now.utc).min();
         let release = release.map(|release| self.backoff_until.max(now + release.since(cx.now.utc)));
-        self.due = [reply, again, looks_again, release].into_iter().flatten().min();
-        !self.search.is_draft()
+        self.due = [news, reply, again, looks_again, release].into_iter().flatten().min();
+        for (task, news) in missed {
+            match news {
+                Some((robot, has_begun)) => self.see_owner(task, robot, has_begun, facts, cx),
+                None => self.see_gone(task, facts, cx),
+            }
+        }
+    }
+}
+
+/// Computations on another thread.
+impl Horizon {
+    fn running(&mut self) -> impl Iterator<Item = &mut Running> {
+        let revision = self.revision.iter_mut().map(|(_, running)| running);
+        revision.chain(self.search.running())
+    }
+
+    pub(super) fn lend(&mut self, ticket: u64) -> Option<Box<Planning>> {
+        self.running().find_map(|running| running.lend(ticket))
+    }
+
+    pub(super) fn take_back(&mut self, ticket: u64, planning: Box<Planning>, now: Time) {
+        if let Some(running) = self.running().find(|running| running.awaits(ticket)) {
+            *running = Running::new(planning, now);
+        }
     }
 }

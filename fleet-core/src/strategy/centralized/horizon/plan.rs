@@ -92,6 +92,10 @@ impl Plan {
         self.routes.iter().map(route).collect()
     }
 
+    pub(super) fn route(&self, robot: RobotId) -> &[TaskId] {
+        self.routes.get(&robot).map_or(&[], |route| &route.tasks)
+    }
+
     pub(super) const fn has_backlog(&self) -> bool {
         self.has_backlog
     }

@@ -4,7 +4,7 @@ use alloc::vec::Vec;
 
 use super::commit::NEXT;
 use super::start::when_free;
-use super::work::Work;
+use super::work::{LOOK, Work};
 use super::{Facts, Horizon, Market};
 use crate::allocate::{Backlog, RobotInPlan, Routes, Snapshot, TaskInPlan};
 use crate::context::Context;
@@ -27,6 +27,7 @@ impl Horizon {
         market: &Market,
         cx: &mut Context<'_>,
     ) -> (Snapshot, Backlog) {
+        cx.travel.charge(LOOK * (4 * work.len() + 10 * work.robots.len()) as u32);
         let depth = DEPTH.min(cx.config.limits.plan);
         self.search.stir(self.limits.tidy(facts, cx.now.time));
         self.peers.regroup(work, facts, cx);
@@ -56,7 +57,7 @@ impl Horizon {
             .division()
             .filter(|_| backlog.exceeds_routes(work.held.len()))
         {
-            backlog.mind_traffic(division.turning_way(), |task| cx.travel.added_within(task));
+            backlog.mind_traffic(division.turning_way());
         }
         let snapshot = Snapshot {
             now: cx.now.utc,

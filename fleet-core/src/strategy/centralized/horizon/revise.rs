@@ -1,18 +1,20 @@
 //! One revision of the plan: what is left of the routes is filled up from the backlog, searched, and committed.
 
+use alloc::boxed::Box;
 use alloc::vec::Vec;
 
 use super::plan::Plan;
-use super::search::ROUNDS_A_SECOND;
-use super::work::Work;
+use super::running::Running;
+use super::search::{Next, ROUNDS_A_SECOND};
+use super::work::{LOOK, Work};
 use super::{Facts, Horizon, Market};
-use crate::allocate::search::Rounds;
-use crate::allocate::{Effort, Replanner, Snapshot};
+use crate::allocate::{Effort, Planning, Replanner, Snapshot};
 use crate::context::Context;
 use crate::ids::{RobotId, TaskId};
 use crate::message::Activity;
-use crate::sorted::SortedSet;
+use crate::sorted::{SortedMap, SortedSet};
 use crate::task::Priority;
+use crate::travel::StandIns;
 
 /// The search takes ten tasks together for each new one, but at least and at most this many. With twice as many, routes
 /// hardly differ. The work of a step grows with the square.
@@ -28,80 +30,132 @@ pub(super) struct Rest {
     pub(super) waits: bool,
 }
 
+/// For each task, the robot that has come to own it and whether that has begun it, or `None` if the task is gone.
+type Missed = SortedMap<TaskId, Option<(RobotId, bool)>>;
+
+/// What the coordinator keeps while a revision is being computed.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub(super) struct Revision {
+    /// What it began with, without the open tasks and the routes.
+    snapshot: Snapshot,
+    was_draft: bool,
+    /// Whether the routes are filled, so that only the search is left.
+    pub(super) is_filled: bool,
+    /// The search that is to follow it, beside later revisions.
+    aside: Option<Effort>,
+    /// Who had which task when it began, and what has happened since.
+    pub(super) held: SortedMap<TaskId, RobotId>,
+    pub(super) missed: Missed,
+}
+
 impl Horizon {
-    pub(super) fn revise(
+    /// Begins to fill the routes.
+    pub(super) fn begin(
         &mut self,
         work: &Work<'_>,
         facts: &Facts,
         market: &Market,
         cx: &mut Context<'_>,
-    ) -> Rest {
+    ) -> (Box<Revision>, Running) {
         let was_draft = self.search.is_draft();
         let (snapshot, backlog) = self.resume(work, facts, market, cx);
-        let mut plan = snapshot.clone().into_plan(&mut cx.travel);
-        plan.forget_unheld();
-        price_turns(&mut plan, work, facts);
-        let mut extension = plan.extend(&backlog, &mut cx.travel);
+        let revision = Revision {
+            snapshot: Snapshot {
+                robots: snapshot.robots.clone(),
+                tasks: snapshot.tasks.iter().filter(|one| one.holder.is_some()).cloned().collect(),
+                routes: Vec::new(),
+                ..snapshot
+            },
+            was_draft,
+            is_filled: false,
+            aside: None,
+            held: work.held.clone(),
+            missed: Missed::new(),
+        };
+        let planning = Planning::new(snapshot, Some(backlog), StandIns::of(cx.travel.holdups().cloned()));
+        (Box::new(revision), Running::new(Box::new(planning), cx.now.time))
+    }
 
-        // What fits at the end of no route may fit between other tasks.
-        let has_more_homeless = extension.homeless.len() > GROUP.1 && facts.sells();
-        extension.homeless.truncate(GROUP.1);
-        plan.admit(&extension.homeless, &mut cx.travel);
-        let changes = plan.replan(cx.now.utc, &mut Rounds(0), &mut cx.travel);
-        let mut changed = core::mem::take(&mut extension.robots);
-        changed.extend(changes.iter().filter_map(|change| change.to));
+    /// The routes are filled: begins one step of search.
+    pub(super) fn go_on(
+        &mut self,
+        mut revision: Box<Revision>,
+        mut planning: Box<Planning>,
+        work: &Work<'_>,
+        facts: &Facts,
+        cx: &mut Context<'_>,
+    ) -> (Box<Revision>, Running) {
+        price_turns(&mut planning.plan, work, facts);
+        let mut changed = core::mem::take(&mut planning.extension.robots);
+        changed.extend(planning.changes.iter().filter_map(|change| change.to));
         let tried: SortedSet<&TaskId> = self.plan.auctioned().iter().collect();
-        if changed.is_empty()
-            && extension
-                .homeless
-                .iter()
-                .any(|one| !tried.contains(&one.task.id()))
-        {
+        let mut homeless = planning.extension.homeless.iter();
+        if changed.is_empty() && homeless.any(|one| !tried.contains(&one.task.id())) {
             changed.extend(work.robot_ids().next()); // the search may make a place
         }
-        self.search(
-            &mut plan,
-            snapshot,
-            (changed, extension.tasks + changes.len()),
-            was_draft,
-            work,
-            cx,
-        );
-        let size = plan.tasks().count();
-        if work.len() > size && plan.schedules().any(|(_, schedule)| schedule.is_empty()) {
-            plan.extend(&backlog, &mut cx.travel); // the search may have taken a robot's last task
+        let new = planning.extension.tasks + planning.changes.len();
+        match self.next_search(&mut planning.plan, &mut revision, (changed, new), work, cx) {
+            Next::Within(search) => planning.then_search(search),
+            Next::Aside(effort) => revision.aside = Some(effort),
+            Next::Nothing => {}
         }
+        if work.len() > planning.plan.tasks().count() {
+            planning.then_refill();
+        }
+        revision.is_filled = true;
+        (revision, Running::new(planning, cx.now.time))
+    }
 
+    /// Commits the new plan. Returns what is left to do, and the news that the plan has missed.
+    pub(super) fn finish(
+        &mut self,
+        revision: Revision,
+        planning: &Planning,
+        work: &Work<'_>,
+        facts: &Facts,
+        cx: &mut Context<'_>,
+    ) -> (Rest, Missed) {
+        let (plan, size) = (&planning.plan, planning.plan.tasks().count());
+        cx.travel.charge(LOOK * (6 * size) as u32);
         let mut routes = plan.routes();
         let mended = self.limits.remove_closed_ways(&mut routes, work, facts, cx);
-        let has_more = has_more_homeless || !mended.is_empty();
+        let has_more = (planning.has_more_homeless && facts.sells()) || !mended.is_empty();
         self.search.stir(mended);
         self.pace = plan.pace().into();
-        (self.plan, self.held) = (Plan::of(routes), work.held.clone());
-        Rest {
+        (self.plan, self.held) = (Plan::of(routes), revision.held);
+        let waits = self.commit(plan, &planning.extension, work, facts, cx);
+        if let Some(effort) = revision.aside {
+            let mut snapshot = plan.update_snapshot(revision.snapshot);
+            if effort.is_draft {
+                snapshot.fix_first(&self.first_tasks(plan, facts));
+            }
+            self.search.begin_aside(snapshot, effort, cx);
+        }
+        let rest = Rest {
             // To look at a task of the backlog takes about a tenth of what it takes to plan one.
             size: work.robots.len() + size + work.len() / 10,
             has_more,
-            waits: !self.search.is_draft() && self.commit(&plan, &extension, work, facts, cx),
-        }
+            waits,
+        };
+        (rest, revision.missed)
     }
 
-    /// Takes one step of search. The routes of the `changed` robots have got this many `new` tasks.
-    fn search(
+    /// Chooses the next step of search. The routes of the `changed` robots have got this many `new` tasks.
+    fn next_search(
         &mut self,
         plan: &mut Replanner,
-        mut snapshot: Snapshot,
+        revision: &mut Revision,
         (mut changed, new): (SortedSet<RobotId>, usize),
-        was_draft: bool,
         work: &Work<'_>,
         cx: &mut Context<'_>,
-    ) {
+    ) -> Next {
         let (size, visits) = plan.tasks().fold((0, 0), |(tasks, visits), task| {
             (tasks + 1, visits + task.stops().len())
         });
         let rounds = rounds_for(plan, size, work, cx);
         if rounds == 0 {
-            return self.search.keep_only(|_| false);
+            self.search.keep_only(|_| false);
+            return Next::Nothing;
         }
         let newcomers: Vec<RobotId> = work
             .robot_ids()
@@ -109,7 +163,7 @@ impl Horizon {
             .collect();
         let is_mostly_new = new * 2 > size || newcomers.len() * 2 > work.robots.len();
         changed.extend(newcomers);
-        if is_mostly_new && !was_draft {
+        if self.search.drop_outgrown(size) || (is_mostly_new && !revision.was_draft) {
             self.search.begin_draft(changed.iter().copied());
         }
         self.search.stir(changed);
@@ -119,10 +173,12 @@ impl Horizon {
                 .is_ok()
         };
         self.search.keep_only(takes_part);
+
+        let new = self.search.count_new(new);
         let tasks = (10 * if self.search.is_draft() { size } else { new }).clamp(GROUP.0, GROUP.1);
-        snapshot.group = (tasks * visits / size.max(1)).max(tasks);
-        plan.set_group(snapshot.group);
-        self.search.step(plan, (new, rounds), snapshot, cx);
+        revision.snapshot.group = (tasks * visits / size.max(1)).max(tasks);
+        plan.set_group(revision.snapshot.group);
+        self.search.next(plan, (new, rounds), cx)
     }
 }
 

@@ -1,16 +1,19 @@
-//! The coordinator's side of a scheduler: one search at a time, done elsewhere and taken as advice.
+//! One search at a time that runs beside the revisions, and whose result is taken as advice. A scheduler does it if there
+//! is one, and else the coordinator itself.
 
 use alloc::boxed::Box;
 use alloc::vec::Vec;
 use core::time::Duration;
 
 use super::plan::robots_of;
+use super::running::Running;
 use crate::allocate::{Effort, PlanReply, PlanRequest, Routes, Snapshot};
 use crate::context::Context;
 use crate::ids::{RobotId, TaskId};
 use crate::output::Event;
 use crate::sorted::{SortedMap, SortedSet};
 use crate::time::Time;
+use crate::travel::AT_ONCE;
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub(super) struct Scheduler {
@@ -25,7 +28,11 @@ pub(super) struct Scheduler {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Pending {
     deadline: Time,
-    unsearched: SortedSet<RobotId>,
+    /// `None` if a scheduler does the search, and when it has ended.
+    pub(super) running: Option<Running>,
+    /// How many tasks and robots it has.
+    pub(super) tasks: usize,
+    pub(super) unsearched: SortedSet<RobotId>,
     /// The tasks that the scheduler may move, each with the robot that it was planned for.
     movable: SortedMap<TaskId, Option<RobotId>>,
 }
@@ -51,19 +58,44 @@ impl Scheduler {
             .iter()
             .filter(|one| !one.bound)
             .map(|one| one.task.id());
-        let pending = Pending {
+        let mut pending = Pending {
+ running: None,
+ tasks: snapshot.tasks.len() + snapshot.robots.len(),
             deadline: cx.now.time + self.patience.unwrap_or_default(),
             unsearched: unsearched.clone(),
             movable: alone.map(|task| (task, robots.get(&task).copied())).collect(),
         };
-        cx.out.event(Event::PlanRequested(Box::new(PlanRequest {
+        let request = PlanRequest {
             number: self.number,
             snapshot,
             unsearched,
             effort,
             holdups: cx.travel.holdups().cloned(),
-        })));
+        };
+        match self.patience {
+            Some(_) => cx.out.event(Event::PlanRequested(Box::new(request))),
+            None => pending.running = Some(Running::new(Box::new(request.begin()), cx.now.time + AT_ONCE)),
+        }
         pending
+    }
+
+    /// Does a slice of a search that no scheduler does. Returns whether that has ended.
+    pub(super) fn advance(&mut self, pending: &mut Pending, cx: &mut Context<'_>) -> bool {
+        match pending.running.take().map(|running| running.advance(cx)) {
+            Some(Ok(planning)) => {
+                self.reply = Some(PlanReply {
+                    number: self.number,
+                    routes: planning.plan.routes(),
+                    unsearched: pending.unsearched.difference(&planning.searched).copied().collect(),
+                });
+                true
+            }
+            Some(Err(running)) => {
+                pending.running = (!running.is_lost(cx.now.time)).then_some(running);
+                pending.running.is_none()
+            }
+            None => false,
+        }
     }
 
     pub(super) fn receive(&mut self, reply: PlanReply) {
@@ -74,7 +106,7 @@ impl Scheduler {
 
     /// Whether the reply may still come.
     pub(super) fn is_busy_with(&self, pending: &Pending, now: Time) -> bool {
-        self.patience.is_some() && self.reply.is_none() && now < pending.deadline
+        pending.running.is_some() || (self.patience.is_some() && self.reply.is_none() && now < pending.deadline)
     }
 
     /// Ends a request: takes the reply into `routes`, or gives up on the scheduler. Returns the robots that have yet to
@@ -98,9 +130,11 @@ fn merge(routes: &mut Routes, proposed: Routes, movable: &SortedMap<TaskId, Opti
     let mut proposed: SortedMap<RobotId, Vec<TaskId>> = proposed.into_iter().collect();
     let mut placed = SortedSet::new();
     for (robot, tasks) in routes {
+        // What is first stays first, because the robot may be on its way there.
+        let (first, rest) = tasks.split_at(tasks.iter().take_while(|task| !is_unchanged(task)).count());
         let mut route = proposed.remove(robot).unwrap_or_default();
         route.retain(|task| is_unchanged(task) && placed.insert(*task));
-        route.extend(tasks.iter().filter(|task| !is_unchanged(task)));
-        *tasks = route;
+        route.extend(rest.iter().filter(|task| !is_unchanged(task)));
+        *tasks = [first, &route].concat();
     }
 }

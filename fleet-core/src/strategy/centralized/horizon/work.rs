@@ -1,14 +1,19 @@
 //! What there is to plan: the robots that take part, the tasks that they hold, and the open tasks.
 
 use alloc::vec::Vec;
+use core::time::Duration;
 
 use super::{Facts, Market};
+use crate::context::Context;
 use crate::ids::{RobotId, TaskId};
 use crate::ledger::{Phase, TaskRecord};
 use crate::membership::Member;
 use crate::regime::Strategy;
 use crate::sorted::{Sort, SortedMap, SortedSet};
 use crate::time::Time;
+
+/// The work of looking one task up in the facts.
+pub(super) const LOOK: Duration = Duration::from_nanos(300);
 
 pub(super) struct Work<'a> {
     /// In the order of their ids.
@@ -23,7 +28,9 @@ pub(super) struct Work<'a> {
 
 impl<'a> Work<'a> {
     /// O(tasks log tasks).
-    pub(super) fn of(facts: &'a Facts, market: &Market, now: Time) -> Self {
+    pub(super) fn of(facts: &'a Facts, market: &Market, cx: &mut Context<'_>) -> Self {
+ let now = cx.now.time;
+ cx.travel.charge(LOOK * facts.tasks.len() as u32);
         let (claimed, for_all) = (facts.claimed(), facts.plans_for_all(now));
         let robots = facts
             .working()
