@@ -4,7 +4,7 @@
 //! grid: the simple subgoal graph of Uras, Koenig and Hernández.
 
 use super::{Length, Link, length};
-use crate::grid::{Cell, Grid};
+use crate::grid::{Cell, Grid, Ground};
 
 const DIAGONALS: [Cell; 4] = [(1, 1), (1, -1), (-1, 1), (-1, -1)];
 
@@ -15,6 +15,8 @@ pub(super) struct Corners {
     pub(super) first: u32,
     rows: Stops,
     columns: Stops,
+    /// The cells from which no step leads up to the left, and up to the right. [`slant`] numbers their lines.
+    slants: [Stops; 2],
     straight: Length,
     diagonal: Length,
 }
@@ -28,18 +30,26 @@ impl Corners {
             };
             grid.is_free((x, y)) && DIAGONALS.iter().any(juts)
         };
-        let mut cells: Vec<Cell> = grid.cells().filter(is_corner).chain(extra).collect();
+        let mut cells: Vec<Cell> = extra.collect();
+        let mut rows = Stops::new(grid.height, grid.width);
+        let mut columns = Stops::new(grid.width, grid.height);
+        let mut slants = [(); 2].map(|()| Stops::new(grid.width, grid.height));
+        along_edges(grid, |(x, y)| {
+            if !grid.is_free((x, y)) {
+                rows.set(y, x);
+                columns.set(x, y);
+                return;
+            }
+            cells.extend(Some((x, y)).filter(is_corner));
+            for (stops, dx) in slants.iter_mut().zip([-1, 1]) {
+                if !may_step(grid, (x, y), (x + dx, y + 1)) {
+                    stops.set(slant(grid, (x, y), dx), y);
+                }
+            }
+        });
         cells.sort_unstable();
         cells.dedup();
-        let (mut rows, mut columns) = (
-            Stops::new(grid.height, grid.width),
-            Stops::new(grid.width, grid.height),
-        );
-        for (x, y) in grid
-            .cells()
-            .filter(|cell| !grid.is_free(*cell))
-            .chain(cells.iter().copied())
-        {
+        for &(x, y) in &cells {
             rows.set(y, x);
             columns.set(x, y);
         }
@@ -54,6 +64,7 @@ impl Corners {
             first,
             rows,
             columns,
+            slants,
             straight,
             diagonal,
         }
@@ -83,7 +94,8 @@ impl Corners {
         for (dx, dy) in DIAGONALS {
             let ((mut x, mut y), mut wide, mut high) = (start, i32::MAX, i32::MAX);
             loop {
-                let (along, up) = (self.rows.steps(y, x, dx), self.columns.steps(x, y, dy));
+                let along = self.rows.steps(y, x, dx, wide);
+                let up = self.columns.steps(x, y, dy, high);
                 if along < wide {
                     wide = along;
                     reach((x + dx * along, y));
@@ -106,6 +118,78 @@ impl Corners {
         links.dedup();
         links
     }
+
+    /// Whether the way between two free cells is free, with the diagonal steps first.
+    pub(super) fn is_open(&self, grid: &Grid, from: Cell, to: Cell) -> bool {
+        let (dx, dy) = ((to.0 - from.0).signum(), (to.1 - from.1).signum());
+        let diagonal = (to.0 - from.0).abs().min((to.1 - from.1).abs());
+        let mut at = (from.0 + dx * diagonal, from.1 + dy * diagonal);
+        if diagonal > 0 {
+            // A step is allowed in both directions or in none, so we look upwards from the lower end.
+            let low = if dy > 0 { from } else { at };
+            let (stops, line) = (&self.slants[usize::from(dx == dy)], slant(grid, low, dx * dy));
+            if stops.steps(line, low.1 - 1, 1, diagonal + 1) <= diagonal || !grid.is_free(low) {
+                return false;
+            }
+        }
+        // A straight run also stops at corners, which a robot can pass.
+        while at != to && grid.is_free(at) {
+            match at.1 == to.1 {
+                true => at.0 += dx * self.rows.steps(at.1, at.0, dx, (to.0 - at.0).abs()),
+                false => at.1 += dy * self.columns.steps(at.0, at.1, dy, (to.1 - at.1).abs()),
+            }
+        }
+        at == to
+    }
+
+    /// The cells at which a robot turns between two cells that are open from one side.
+    pub(super) fn bends(&self, grid: &Grid, from: Cell, to: Cell) -> Vec<Cell> {
+        let forwards = self.is_open(grid, from, to);
+        let steps = if forwards {
+            steps(from, to)
+        } else {
+            steps(to, from)
+        };
+        let diagonal = steps.take_while(|(a, b)| a.0 != b.0 && a.1 != b.1);
+        let mut bends: Vec<Cell> = match grid.diagonal {
+            true => diagonal.last().map(|(_, end)| end).into_iter().collect(),
+            false => diagonal.flat_map(|(a, b)| [(b.0, a.1), b]).collect(),
+        };
+        if !forwards {
+            bends.reverse();
+        }
+        bends
+    }
+}
+
+/// Visits the cells that have both free and other cells among themselves and their neighbours. Only there can a run end.
+fn along_edges(grid: &Grid, mut visit: impl FnMut(Cell)) {
+    let width = grid.width as usize;
+    // For each column, how many of the three cells around the row are free. The border has none.
+    let mut free = vec![0_u8; width + 2];
+    for y in 0..grid.height {
+        free.fill(0);
+        for row in grid
+            .ground
+            .chunks(width)
+            .take(y as usize + 2)
+            .skip((y as usize).saturating_sub(1))
+        {
+            for (count, ground) in free[1..].iter_mut().zip(row) {
+                *count += u8::from(*ground == Ground::Free);
+            }
+        }
+        for (around, x) in free.windows(3).zip(0..) {
+            if !matches!(around[0] + around[1] + around[2], 0 | 9) {
+                visit((x, y));
+            }
+        }
+    }
+}
+
+/// The line through a cell that rises by steps of `dx`. Lines wrap around, so that there are only as many as columns.
+fn slant(grid: &Grid, (x, y): Cell, dx: i32) -> i32 {
+    (x - dx * y).rem_euclid(grid.width)
 }
 
 /// A step to a neighbour must not cut the corner of an obstacle.
@@ -123,31 +207,7 @@ fn steps(mut at: Cell, to: Cell) -> impl Iterator<Item = (Cell, Cell)> {
     })
 }
 
-/// Whether the way with the diagonal steps first is free.
-pub(super) fn is_open(grid: &Grid, from: Cell, to: Cell) -> bool {
-    steps(from, to).all(|(from, to)| may_step(grid, from, to))
-}
-
-/// The cells at which a robot turns between two cells that are open from one side.
-pub(super) fn bends(grid: &Grid, from: Cell, to: Cell) -> Vec<Cell> {
-    let forwards = is_open(grid, from, to);
-    let steps = if forwards {
-        steps(from, to)
-    } else {
-        steps(to, from)
-    };
-    let diagonal = steps.take_while(|(a, b)| a.0 != b.0 && a.1 != b.1);
-    let mut bends: Vec<Cell> = match grid.diagonal {
-        true => diagonal.last().map(|(_, end)| end).into_iter().collect(),
-        false => diagonal.flat_map(|(a, b)| [(b.0, a.1), b]).collect(),
-    };
-    if !forwards {
-        bends.reverse();
-    }
-    bends
-}
-
-/// One bit for each cell that ends a straight run: an obstacle, a corner, or the border between two lines.
+/// One bit for each cell that ends a run: the edge of an obstacle, a corner, or the border between two lines.
 struct Stops {
     words: Vec<u64>,
     stride: usize,
@@ -176,10 +236,11 @@ impl Stops {
         self.words[bit / 64] >> (bit % 64) & 1 == 1
     }
 
-    /// Steps from a cell to the next stop in `direction`, which is 1 or -1.
-    fn steps(&self, line: i32, cell: i32, direction: i32) -> i32 {
+    /// Steps from a cell to the next stop in `direction`, which is 1 or -1, but no more than `most`.
+    #[inline]
+    fn steps(&self, line: i32, cell: i32, direction: i32, most: i32) -> i32 {
         let mut steps = 1;
-        loop {
+        while steps < most {
             let bit = self.bit(line, cell + direction * steps);
             let (word, offset) = (self.words[bit / 64], (bit % 64) as u32);
             let (zeros, left) = match direction > 0 {
@@ -188,8 +249,9 @@ impl Stops {
             };
             steps += zeros.min(left) as i32;
             if zeros < left {
-                return steps;
+                break;
             }
         }
+        steps.min(most)
     }
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use fleet_core::Point;
 use fleet_core::travel::PlaceError;
 
-use super::corners::{self, Corners};
+use super::corners::Corners;
 use super::graph::{self, Graph};
 use super::{Leg, Length, Link, NONE, lanes, length, metres};
 use crate::grid::{Cell, Grid, Ground};
@@ -165,7 +165,7 @@ impl Network {
         match (&from.foot, &to.foot) {
             (Foot::Cell(a), Foot::Cell(b)) if from.spot.level == to.spot.level => {
                 let (grid, corners) = self.cells(from.spot.level)?;
-                Some(corners.span(*a, *b)).filter(|span| *span < than && corners::is_open(grid, *a, *b))
+                Some(corners.span(*a, *b)).filter(|span| *span < than && corners.is_open(grid, *a, *b))
             }
             (Foot::Lanes(starts), Foot::Lanes(ends)) => {
                 let ahead = starts.iter().filter_map(|(k, start)| {
@@ -221,8 +221,8 @@ impl Network {
         for pair in self.waypoints(&start, &end)?.windows(2) {
             let ((a, before), (b, after)) = (pair[0], pair[1]);
             match self.cells(a.level).filter(|_| a.level == b.level) {
-                Some((grid, _)) => {
-                    let bends = corners::bends(grid, grid.cell(a.point), grid.cell(b.point));
+                Some((grid, corners)) => {
+                    let bends = corners.bends(grid, grid.cell(a.point), grid.cell(b.point));
                     for point in bends.into_iter().map(|cell| grid.centre(cell)).chain([b.point]) {
                         go(self.plane.point(Spot { point, ..b }), None, false);
                     }
