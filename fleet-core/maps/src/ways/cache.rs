@@ -3,23 +3,31 @@
 use fleet_core::Place;
 
 /// The most places in the table, which then has 128 MiB.
-pub(super) const PLACES: usize = 4096;
+const PLACES: usize = 4096;
 const BUCKETS: usize = 4 * PLACES;
+/// How many places leave a full table at once. Each costs a write in every row, so more would make a long pause.
+const LEAVING: usize = 32;
+/// A place was used lately if the table has not been thinned this often since.
+const LATELY: u64 = (PLACES / 4 / LEAVING) as u64;
 const EMPTY: u16 = u16::MAX;
 
 type Key = [u64; 2];
 
-/// Places have numbers in the order in which they were added.
+/// Places have numbers in the order in which they were added, until they take over those of places that have left.
 pub(super) struct DistanceCache {
     /// The numbers of the places, by hash and with linear probing.
     buckets: Box<[u16; BUCKETS]>,
     rows: Vec<Row>,
+    /// The numbers of the places that have left.
+    vacant: Vec<usize>,
+    /// How often the table was thinned.
+    round: u64,
 }
 
 struct Row {
     key: Key,
-    /// Whether the place was asked for since the table was last thinned.
-    used: bool,
+    /// The first round in which the place no longer counts as used lately.
+    stale: u64,
     /// To the other places, by their numbers. NaN is unknown, and infinity is no way.
     metres: Vec<f64>,
 }
@@ -44,6 +52,8 @@ impl DistanceCache {
         DistanceCache {
             buckets: Box::new([EMPTY; BUCKETS]),
             rows: Vec::new(),
+            vacant: Vec::new(),
+            round: 0,
         }
     }
 
@@ -55,7 +65,7 @@ impl DistanceCache {
             let number = usize::from(self.buckets[bucket % BUCKETS]);
             let row = self.rows.get_mut(number)?;
             if row.key[0] == key[0] && row.key[1] == key[1] {
-                row.used = true;
+                row.stale = self.round + LATELY;
                 return Some(number);
             }
             bucket += 1;
@@ -83,45 +93,53 @@ impl DistanceCache {
     }
 
     pub(super) fn add(&mut self, place: Place) -> usize {
-        self.push(key(place), Vec::new())
+        let row = Row {
+            key: key(place),
+            stale: 0,
+            metres: Vec::new(),
+        };
+        let number = self.vacant.pop().unwrap_or(self.rows.len());
+        put(&mut self.rows, number, row);
+        self.enter(number);
+        number
     }
 
-    fn push(&mut self, key: Key, metres: Vec<f64>) -> usize {
-        let mut bucket = first_bucket(key);
+    fn enter(&mut self, number: usize) {
+        let mut bucket = first_bucket(self.rows[number].key);
         while self.buckets[bucket] != EMPTY {
             bucket = (bucket + 1) % BUCKETS;
         }
-        self.buckets[bucket] = self.rows.len() as u16;
-        self.rows.push(Row {
-            key,
-            used: false,
-            metres,
-        });
-        self.rows.len() - 1
+        self.buckets[bucket] = number as u16;
     }
 
-    /// Drops a quarter of the places, first those that were not used lately, and numbers the others anew. Returns for each
-    /// old number whether the place stays.
-    pub(super) fn thin(&mut self) -> Vec<bool> {
-        let mut order: Vec<usize> = (0..self.rows.len()).collect();
-        // Old places that are still used are stations. New ones are mostly where a robot happened to be.
-        order.sort_by_key(|number| !self.rows[*number].used);
-        let mut stays = vec![false; order.len()];
-        order[..order.len() * 3 / 4]
-            .iter()
-            .for_each(|number| stays[*number] = true);
-        let mut rows = std::mem::replace(self, DistanceCache::new()).rows;
-        keep(&mut rows, &stays);
-        for mut row in rows {
-            keep(&mut row.metres, &stays);
-            self.push(row.key, row.metres);
+    /// Makes sure that two more places fit. Those that were not used lately leave first.
+    pub(super) fn thin(&mut self) {
+        if self.rows.len() + 2 <= PLACES + self.vacant.len() {
+            return;
         }
-        stays
+        // Old places that are still used are stations. New ones are mostly where a robot happened to be.
+        let (mut order, stale): (Vec<usize>, Vec<usize>) = (0..self.rows.len())
+            .filter(|number| !self.vacant.contains(number))
+            .partition(|number| self.rows[*number].stale > self.round);
+        order.extend(stale);
+        self.vacant.extend(order.drain(order.len() - LEAVING..));
+        self.round += 1;
+        self.buckets.fill(EMPTY);
+        for number in order {
+            self.enter(number);
+            for gone in &self.vacant {
+                if let Some(metres) = self.rows[number].metres.get_mut(*gone) {
+                    *metres = f64::NAN;
+                }
+            }
+        }
     }
 }
 
-/// Keeps the items at whose positions `stays` is true.
-pub(super) fn keep<T>(items: &mut Vec<T>, stays: &[bool]) {
-    let mut stays = stays.iter();
-    items.retain(|_| stays.next() == Some(&true));
+/// Replaces the item with this number, or appends it if it is the next one.
+pub(super) fn put<T>(items: &mut Vec<T>, number: usize, item: T) {
+    match items.get_mut(number) {
+        Some(old) => *old = item,
+        None => items.push(item),
+    }
 }

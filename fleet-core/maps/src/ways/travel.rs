@@ -5,7 +5,7 @@ use std::fmt;
 use fleet_core::travel::{DEFAULT_CACHE_BYTES, PlaceError};
 use fleet_core::{Place, Point, Travel};
 
-use super::cache::{self, DistanceCache, PLACES};
+use super::cache::{self, DistanceCache};
 use super::network::Access;
 use super::{Length, Link, NONE, graph, metres};
 use crate::SiteMap;
@@ -21,6 +21,8 @@ pub struct MapTravel {
     ends: Vec<End>,
     /// Bytes for the fields of all ends.
     budget: usize,
+    /// How many fields all ends have.
+    fields: usize,
     /// Counts the distances that were measured.
     clock: u64,
 }
@@ -35,6 +37,12 @@ struct End {
     missed: u32,
     /// The clock when a field was last used.
     used: u64,
+}
+
+impl End {
+    fn fields(&self) -> usize {
+        self.fields.iter().flatten().count()
+    }
 }
 
 /// One straight piece of a way, or one ride in a lift.
@@ -56,6 +64,7 @@ impl MapTravel {
             cache: DistanceCache::new(),
             ends: Vec::new(),
             budget: DEFAULT_CACHE_BYTES,
+            fields: 0,
             clock: 0,
         }
     }
@@ -74,22 +83,23 @@ impl MapTravel {
             let network = self.map.network();
             let access = network.access(self.map.point_of(place)?).ok()?;
             let links = network.links(&access);
-            self.ends.push(End {
+            let end = End {
                 access,
                 links,
                 fields: [None, None],
                 missed: 0,
                 used: 0,
-            });
-            Some(self.cache.add(place))
+            };
+            let number = self.cache.add(place);
+            self.fields -= self.ends.get(number).map_or(0, End::fields);
+            cache::put(&mut self.ends, number, end);
+            Some(number)
         })
     }
 
     #[cold]
     fn measure(&mut self, from: Place, to: Place) -> Option<f64> {
-        if self.ends.len() + 2 > PLACES {
-            cache::keep(&mut self.ends, &self.cache.thin());
-        }
+        self.cache.thin();
         let (a, b) = (self.number(from)?, self.number(to)?);
         let length = if a == b {
             0
@@ -117,6 +127,7 @@ impl MapTravel {
         let held = (0..2).find(|side| self.ends[pair[*side]].fields[slot(*side)].is_some());
         let side = held.unwrap_or_else(|| {
             self.make_room();
+            self.fields += 1;
             // Planners ask for one place against many. That one is soon missed more often than the others.
             let missed = pair.map(|end| {
                 self.ends[end].missed = self.ends[end].missed.saturating_add(1);
@@ -143,14 +154,14 @@ impl MapTravel {
     /// Drops the fields of the least recently used place, if one more would exceed the budget.
     fn make_room(&mut self) {
         let bytes = self.map.network().forwards.vertices() * size_of::<Length>();
-        let fields = |end: &End| end.fields.iter().flatten().count();
-        if (self.ends.iter().map(fields).sum::<usize>() + 1) * bytes > self.budget
+        if (self.fields + 1) * bytes > self.budget
             && let Some(oldest) = self
                 .ends
                 .iter_mut()
-                .filter(|end| fields(end) > 0)
+                .filter(|end| end.fields() > 0)
                 .min_by_key(|end| end.used)
         {
+            self.fields -= oldest.fields();
             (oldest.fields, oldest.missed) = ([None, None], 0);
         }
     }
