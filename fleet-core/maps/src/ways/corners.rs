@@ -3,6 +3,7 @@
 //! A shortest way needs to bend only at corners. So a graph of the corners gives exact lengths, and is far smaller than the
 //! grid: the simple subgoal graph of Uras, Koenig and Hernández.
 
+use super::stops::Stops;
 use super::{Length, Link, length};
 use crate::grid::{Cell, Grid, Ground};
 
@@ -15,7 +16,7 @@ pub(super) struct Corners {
     pub(super) first: u32,
     rows: Stops,
     columns: Stops,
-    /// The cells from which no step leads up to the left, and up to the right. [`slant`] numbers their lines.
+    /// The diagonal steps that are blocked or touch a corner, by their lower cells. [`slant`] finds the line of a step.
     slants: [Stops; 2],
     straight: Length,
     diagonal: Length,
@@ -34,6 +35,10 @@ impl Corners {
         let mut rows = Stops::new(grid.height, grid.width);
         let mut columns = Stops::new(grid.width, grid.height);
         let mut slants = [(); 2].map(|()| Stops::new(grid.width, grid.height));
+        let mut stop_step = |cell: Cell, step: Cell| {
+            let (side, line) = slant(grid, cell, step);
+            slants[side].set(line, cell.1.min(cell.1 + step.1));
+        };
         along_edges(grid, |(x, y)| {
             if !grid.is_free((x, y)) {
                 rows.set(y, x);
@@ -41,9 +46,9 @@ impl Corners {
                 return;
             }
             cells.extend(Some((x, y)).filter(is_corner));
-            for (stops, dx) in slants.iter_mut().zip([-1, 1]) {
-                if !may_step(grid, (x, y), (x + dx, y + 1)) {
-                    stops.set(slant(grid, (x, y), dx), y);
+            for step in DIAGONALS {
+                if !may_step(grid, (x, y), (x + step.0, y + step.1)) {
+                    stop_step((x, y), step);
                 }
             }
         });
@@ -52,6 +57,7 @@ impl Corners {
         for &(x, y) in &cells {
             rows.set(y, x);
             columns.set(x, y);
+            DIAGONALS.into_iter().for_each(|step| stop_step((x, y), step));
         }
         let straight = length(grid.size);
         let diagonal = if grid.diagonal {
@@ -92,47 +98,52 @@ impl Corners {
             }
         };
         for (dx, dy) in DIAGONALS {
-            let ((mut x, mut y), mut wide, mut high) = (start, i32::MAX, i32::MAX);
-            loop {
-                let along = self.rows.steps(y, x, dx, wide);
-                let up = self.columns.steps(x, y, dy, high);
-                if along < wide {
-                    wide = along;
-                    reach((x + dx * along, y));
-                }
-                if up < high {
-                    high = up;
-                    reach((x, y + dy * up));
-                }
-                if !may_step(grid, (x, y), (x + dx, y + dy)) {
-                    break;
-                }
-                (x, y) = (x + dx, y + dy);
-                if self.rows.has(y, x) {
-                    reach((x, y));
-                    break;
-                }
+            let ((x, y), steps) = (start, self.glide(grid, start, (dx, dy), i32::MAX - 1));
+            let end = (x + dx * steps, y + dy * steps);
+            // What lies beyond a corner is reached over that corner.
+            let at_corner = steps > 0 && self.rows.has(end.1, end.0);
+            if at_corner {
+                reach(end);
             }
+            let count = steps - i32::from(at_corner);
+            self.rows.sweep((y, x), (dy, dx), count, |y, x| reach((x, y)));
+            self.columns.sweep((x, y), (dx, dy), count, |x, y| reach((x, y)));
         }
         links.sort_unstable();
         links.dedup();
         links
     }
 
+    /// How many diagonal steps lead from a free cell onto the next corner or up to an obstacle, but no more than `most`.
+    fn glide(&self, grid: &Grid, (x, y): Cell, (dx, dy): Cell, most: i32) -> i32 {
+        let (side, line) = slant(grid, (x, y), (dx, dy));
+        let after = |steps: i32| (x + dx * steps, y + dy * steps);
+        let mut steps = 0;
+        loop {
+            let behind = after(steps).1.min(after(steps - 1).1);
+            steps += self.slants[side].steps(line, behind, dy, most - steps + 1) - 1;
+            if steps == most || !may_step(grid, after(steps), after(steps + 1)) {
+                return steps;
+            }
+            steps += 1;
+            if self.rows.has(after(steps).1, after(steps).0) {
+                return steps;
+            }
+        }
+    }
+
     /// Whether the way between two free cells is free, with the diagonal steps first.
     pub(super) fn is_open(&self, grid: &Grid, from: Cell, to: Cell) -> bool {
         let (dx, dy) = ((to.0 - from.0).signum(), (to.1 - from.1).signum());
-        let diagonal = (to.0 - from.0).abs().min((to.1 - from.1).abs());
-        let mut at = (from.0 + dx * diagonal, from.1 + dy * diagonal);
-        if diagonal > 0 {
-            // A step is allowed in both directions or in none, so we look upwards from the lower end.
-            let low = if dy > 0 { from } else { at };
-            let (stops, line) = (&self.slants[usize::from(dx == dy)], slant(grid, low, dx * dy));
-            if stops.steps(line, low.1 - 1, 1, diagonal + 1) <= diagonal || !grid.is_free(low) {
+        let mut at = from;
+        // Runs also stop at corners, which a robot can pass.
+        while at.0 != to.0 && at.1 != to.1 {
+            let steps = self.glide(grid, at, (dx, dy), (to.0 - at.0).abs().min((to.1 - at.1).abs()));
+            at = (at.0 + dx * steps, at.1 + dy * steps);
+            if steps == 0 {
                 return false;
             }
         }
-        // A straight run also stops at corners, which a robot can pass.
         while at != to && grid.is_free(at) {
             match at.1 == to.1 {
                 true => at.0 += dx * self.rows.steps(at.1, at.0, dx, (to.0 - at.0).abs()),
@@ -187,9 +198,9 @@ fn along_edges(grid: &Grid, mut visit: impl FnMut(Cell)) {
     }
 }
 
-/// The line through a cell that rises by steps of `dx`. Lines wrap around, so that there are only as many as columns.
-fn slant(grid: &Grid, (x, y): Cell, dx: i32) -> i32 {
-    (x - dx * y).rem_euclid(grid.width)
+/// Which way a diagonal step leans, and its line. Lines wrap around, so that there are only as many as columns.
+fn slant(grid: &Grid, (x, y): Cell, (dx, dy): Cell) -> (usize, i32) {
+    (usize::from(dx == dy), (x - dx * dy * y).rem_euclid(grid.width))
 }
 
 /// A step to a neighbour must not cut the corner of an obstacle.
@@ -205,53 +216,4 @@ fn steps(mut at: Cell, to: Cell) -> impl Iterator<Item = (Cell, Cell)> {
         at = (at.0 + (to.0 - at.0).signum(), at.1 + (to.1 - at.1).signum());
         (from != to).then_some((from, at))
     })
-}
-
-/// One bit for each cell that ends a run: the edge of an obstacle, a corner, or the border between two lines.
-struct Stops {
-    words: Vec<u64>,
-    stride: usize,
-}
-
-impl Stops {
-    fn new(lines: i32, cells: i32) -> Self {
-        let stride = cells as usize + 1;
-        let words = vec![0; lines as usize * stride / 64 + 1];
-        let mut stops = Stops { words, stride };
-        (0..=lines).for_each(|line| stops.set(line, -1));
-        stops
-    }
-
-    fn bit(&self, line: i32, cell: i32) -> usize {
-        line as usize * self.stride + (cell + 1) as usize
-    }
-
-    fn set(&mut self, line: i32, cell: i32) {
-        let bit = self.bit(line, cell);
-        self.words[bit / 64] |= 1 << (bit % 64);
-    }
-
-    fn has(&self, line: i32, cell: i32) -> bool {
-        let bit = self.bit(line, cell);
-        self.words[bit / 64] >> (bit % 64) & 1 == 1
-    }
-
-    /// Steps from a cell to the next stop in `direction`, which is 1 or -1, but no more than `most`.
-    #[inline]
-    fn steps(&self, line: i32, cell: i32, direction: i32, most: i32) -> i32 {
-        let mut steps = 1;
-        while steps < most {
-            let bit = self.bit(line, cell + direction * steps);
-            let (word, offset) = (self.words[bit / 64], (bit % 64) as u32);
-            let (zeros, left) = match direction > 0 {
-                true => ((word >> offset).trailing_zeros(), 64 - offset),
-                false => ((word << (63 - offset)).leading_zeros(), offset + 1),
-            };
-            steps += zeros.min(left) as i32;
-            if zeros < left {
-                break;
-            }
-        }
-        steps.min(most)
-    }
 }

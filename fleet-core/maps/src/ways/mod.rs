@@ -7,6 +7,7 @@ mod lanes;
 mod network;
 mod quick;
 mod shifted;
+mod stops;
 mod travel;
 
 pub(crate) use network::{Foot, Network};
