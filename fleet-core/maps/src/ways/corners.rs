@@ -8,6 +8,8 @@ use super::{Length, Link, length};
 use crate::grid::{Cell, Grid, Ground};
 
 const DIAGONALS: [Cell; 4] = [(1, 1), (1, -1), (-1, 1), (-1, -1)];
+/// About how many nanoseconds it takes to look for corners from one cell of a diagonal.
+const STEP_WORK: usize = 15;
 
 pub(super) struct Corners {
     /// Sorted.
@@ -130,6 +132,22 @@ impl Corners {
                 return steps;
             }
         }
+    }
+
+    /// About how many nanoseconds [`around`](Self::around) takes, judged by the room around some of the cells.
+    pub(super) fn work(&self, grid: &Grid) -> usize {
+        // These factors spread the cells evenly, and fall in step with no row of racks.
+        let cell = |k: i64| {
+            (
+                (k * 755 % 1000 * i64::from(grid.width) / 1000) as i32,
+                (k * 570 % 1000 * i64::from(grid.height) / 1000) as i32,
+            )
+        };
+        let free = (0..100).map(cell).filter(|cell| grid.is_free(*cell));
+        let steps = free
+            .clone()
+            .flat_map(|cell| DIAGONALS.map(|step| self.glide(grid, cell, step, i32::MAX - 1) as usize));
+        1_000 + STEP_WORK * steps.sum::<usize>() / free.count().max(1)
     }
 
     /// Whether the way between two free cells is free, with the diagonal steps first.

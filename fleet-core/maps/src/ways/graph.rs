@@ -1,9 +1,13 @@
-//! A directed graph, and Dijkstra's search from several vertices at once.
+//! A directed graph, and searches from several vertices at once: Dijkstra's, and A*.
 
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
 use super::{Length, Link, NONE};
+
+/// About how many nanoseconds a search spends on a vertex, and on an arc.
+const VERTEX_WORK: usize = 60;
+const ARC_WORK: usize = 5;
 
 #[derive(PartialEq)]
 pub(super) struct Graph {
@@ -28,36 +32,112 @@ impl Graph {
         self.starts.len() - 1
     }
 
+    pub(super) fn arcs(&self) -> usize {
+        self.links.len()
+    }
+
     #[inline]
     pub(super) fn links_of(&self, vertex: usize) -> &[Link] {
         &self.links[self.starts[vertex]..self.starts[vertex + 1]]
     }
 
+    /// About how many nanoseconds a search of the whole graph takes.
+    pub(super) fn work(&self) -> usize {
+        self.vertices() * VERTEX_WORK + self.arcs() * ARC_WORK
+    }
+
     /// The length from the nearest of `sources` to every vertex. `improved(vertex, before)` tells of each better way.
-    pub(super) fn search(&self, sources: &[Link], mut improved: impl FnMut(u32, u32)) -> Vec<Length> {
-        let mut field = vec![NONE; self.vertices()];
-        // One number compares faster than a pair.
-        let entry = |vertex: u32, length: Length| Reverse(u128::from(length) << 64 | u128::from(vertex));
-        let mut open = BinaryHeap::new();
+    pub(super) fn search(&self, sources: &[Link], improved: impl FnMut(u32, u32)) -> Vec<Length> {
+        let mut search = Search::new(self);
+        search.run(self, sources, |_| 0, |_, _, _| true, improved);
+        search.field
+    }
+}
+
+/// A search that may end early. The next one reuses its memory, and so pays only for the vertices that it reaches.
+pub(super) struct Search {
+    /// The length of the best way that was found to each vertex.
+    pub(super) field: Vec<Length>,
+    /// The vertices to which a way was found.
+    pub(super) reached: Vec<u32>,
+    open: BinaryHeap<Reverse<u128>>,
+}
+
+impl Search {
+    pub(super) fn new(graph: &Graph) -> Self {
+        Search {
+            field: vec![NONE; graph.vertices()],
+            reached: Vec::new(),
+            open: BinaryHeap::new(),
+        }
+    }
+
+    /// Visits vertices in the order of their length plus `ahead`, which is a lower bound of the rest of the way.
+    /// `goes_on(vertex, length, sum)` is asked before each visit.
+    pub(super) fn run(
+        &mut self,
+        graph: &Graph,
+        sources: &[Link],
+        ahead: impl Fn(u32) -> Length,
+        mut goes_on: impl FnMut(u32, Length, Length) -> bool,
+        mut improved: impl FnMut(u32, u32),
+    ) {
+        let Search { field, reached, open } = self;
+        reached.drain(..).for_each(|vertex| field[vertex as usize] = NONE);
+        open.clear();
+        let mut reach = |field: &mut [Length], open: &mut BinaryHeap<_>, vertex: u32, length: Length| {
+            if std::mem::replace(&mut field[vertex as usize], length) == NONE {
+                reached.push(vertex);
+            }
+            // One number compares faster than three. Many ways on cells are equally long, so the one that is nearest to
+            // its goal goes first.
+            let rest = ahead(vertex);
+            let tie = rest >> 20 << 32 | u64::from(vertex);
+            open.push(Reverse(
+                u128::from(length.saturating_add(rest)) << 64 | u128::from(tie),
+            ));
+        };
         for &(vertex, length) in sources {
-            field[vertex as usize] = field[vertex as usize].min(length);
-            open.push(entry(vertex, length));
+            if length < field[vertex as usize] {
+                reach(field, open, vertex, length);
+            }
         }
         while let Some(Reverse(next)) = open.pop() {
-            let (at, length) = (next as u32 as usize, (next >> 64) as Length);
-            if length > field[at] {
+            let (at, sum) = (next as u32, (next >> 64) as Length);
+            let length = field[at as usize];
+            if sum > length.saturating_add(ahead(at)) {
                 continue;
             }
-            for &(to, more) in self.links_of(at) {
+            if !goes_on(at, length, sum) {
+                return;
+            }
+            for &(to, more) in graph.links_of(at as usize) {
                 let length = length.saturating_add(more);
                 if length < field[to as usize] {
-                    field[to as usize] = length;
-                    improved(to, at as u32);
-                    open.push(entry(to, length));
+                    reach(field, open, to, length);
+                    improved(to, at);
                 }
             }
         }
-        field
+    }
+
+    /// Visits the vertices nearest to `sources` until it has done that much [`work`](Graph::work). Returns whether it ran
+    /// out of vertices before.
+    pub(super) fn spread(
+        &mut self,
+        graph: &Graph,
+        sources: &[Link],
+        mut work: usize,
+        mut visit: impl FnMut(u32, Length),
+    ) -> bool {
+        let goes_on = |vertex: u32, length, _| {
+            visit(vertex, length);
+            let has_time = work > 0;
+            work = work.saturating_sub(VERTEX_WORK + graph.links_of(vertex as usize).len() * ARC_WORK);
+            has_time
+        };
+        self.run(graph, sources, |_| 0, goes_on, |_, _| {});
+        work > 0
     }
 }
 

@@ -2,7 +2,10 @@
 
 mod cache;
 mod corners;
+mod estimates;
 mod graph;
+mod hubs;
+mod landmarks;
 mod lanes;
 mod network;
 mod quick;

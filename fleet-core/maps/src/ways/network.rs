@@ -6,7 +6,9 @@ use fleet_core::Point;
 use fleet_core::travel::PlaceError;
 
 use super::corners::Corners;
-use super::graph::{self, Graph};
+use super::graph::{self, Graph, Search};
+use super::hubs::Hubs;
+use super::landmarks::Landmarks;
 use super::{Leg, Length, Link, NONE, lanes, length, metres};
 use crate::grid::{Cell, Grid, Ground};
 use crate::layout::{Layout, Spot};
@@ -17,6 +19,8 @@ const BESIDE_LANE: f64 = 2.0;
 /// The most corners of obstacles, and the most arcs between them.
 const CORNERS: usize = 1_000_000;
 const ARCS: usize = 24_000_000;
+/// A graph is large if a search of it takes more nanoseconds than this.
+const LARGE: usize = 300_000;
 const SPECKLED: &str = "has too many small obstacles to plan on: remove the specks, or use larger cells";
 
 pub(crate) struct Network {
@@ -31,6 +35,11 @@ pub(crate) struct Network {
     pub(super) forwards: Graph,
     /// The graph with all arcs turned, unless that is the same.
     pub(super) backwards: Option<Graph>,
+    /// About how many nanoseconds it takes to link a place to the graph.
+    links_work: usize,
+    /// Only a large graph without one-way lanes has these two.
+    landmarks: Option<Landmarks>,
+    pub(super) hubs: Option<Hubs>,
 }
 
 /// Where a robot joins the cells or lanes.
@@ -75,7 +84,18 @@ impl Network {
         }
         let backwards = has_one_ways.then(|| Graph::new(spots.len(), turned(&arcs)));
         let forwards = Graph::new(spots.len(), arcs);
+        let prepared = (!has_one_ways && forwards.work() > LARGE).then(|| {
+            let (landmarks, busiest) = Landmarks::new(&forwards);
+            (landmarks, Hubs::new(&forwards, &busiest))
+        });
+        let (landmarks, hubs) = prepared.unzip();
+        let levels = layout.levels.iter().zip(&corners);
+        let links_work =
+            levels.filter_map(|(level, corners)| Some(corners.as_ref()?.work(level.grid.as_ref()?)));
         Ok(Network {
+            links_work: links_work.max().unwrap_or(500),
+            landmarks,
+            hubs,
             vertices: layout
                 .vertices
                 .iter()
@@ -96,6 +116,18 @@ impl Network {
             .grid
             .as_ref()
             .zip(self.corners[level].as_ref())
+    }
+
+    /// About how many nanoseconds it takes to estimate a first distance of a place, to estimate any, and to find a route.
+    pub(super) fn work(&self) -> [usize; 3] {
+        let (links, search) = (self.links_work, self.forwards.work());
+        // Landmarks lead a search past most of the graph, but less well where each vertex has many arcs.
+        let led = 2 * self.forwards.vertices() + self.forwards.arcs() * 9 / 10;
+        match &self.hubs {
+            Some(hubs) => [links + hubs.work() * 3 / 2, 420, 2 * links + led],
+            // A search from one place of a pair serves both, and that for a route ends at its goal.
+            None => [links + search * 2 / 3, 140, 2 * links + search * 2 / 3],
+        }
     }
 
     pub(crate) fn access(&self, point: Point) -> Result<Access, PlaceError> {
@@ -160,8 +192,14 @@ impl Network {
         [both.clone(), both]
     }
 
+    /// The length from point to point, if the way between their feet that passes a vertex is `over` long.
+    pub(super) fn whole(&self, from: &Access, to: &Access, over: Length) -> Length {
+        let between = self.direct(from, to, over).unwrap_or(over);
+        between.saturating_add(from.offset).saturating_add(to.offset)
+    }
+
     /// The length of a way between two feet that passes no vertex, if it is less than `than`.
-    pub(super) fn direct(&self, from: &Access, to: &Access, than: Length) -> Option<Length> {
+    fn direct(&self, from: &Access, to: &Access, than: Length) -> Option<Length> {
         match (&from.foot, &to.foot) {
             (Foot::Cell(a), Foot::Cell(b)) if from.spot.level == to.spot.level => {
                 let (grid, corners) = self.cells(from.spot.level)?;
@@ -182,9 +220,26 @@ impl Network {
     fn waypoints(&self, from: &Access, to: &Access) -> Option<Vec<(Spot, Length)>> {
         let ([leaving, _], [_, arriving]) = (self.links(from), self.links(to));
         let mut before = vec![None; self.spots.len()];
-        let field = self
-            .forwards
-            .search(&leaving, |vertex, over| before[vertex as usize] = Some(over));
+        let mut ends = arriving.clone();
+        ends.sort_unstable();
+        let mut best = self.direct(from, to, NONE).unwrap_or(NONE);
+        let bound = self
+            .landmarks
+            .as_ref()
+            .map(|landmarks| landmarks.towards(&arriving));
+        let goes_on = |vertex: u32, length: Length, sum: Length| {
+            let end = ends.get(ends.partition_point(|end| end.0 < vertex));
+            if let Some((_, more)) = end.filter(|end| end.0 == vertex) {
+                best = best.min(length.saturating_add(*more));
+            }
+            // A small graph sees all equally short ways, so that it chooses the one that a whole search would.
+            !ends.is_empty() && (sum < best || sum == best && bound.is_none())
+        };
+        let ahead = |vertex| bound.as_ref().map_or(0, |bound| bound(vertex));
+        let improved = |vertex: u32, over| before[vertex as usize] = Some(over);
+        let mut search = Search::new(&self.forwards);
+        search.run(&self.forwards, &leaving, ahead, goes_on, improved);
+        let field = search.field;
         let (last, whole) = graph::best(&field, &arriving);
         if let Some(direct) = self.direct(from, to, whole) {
             return Some(vec![(from.spot, 0), (to.spot, direct)]);

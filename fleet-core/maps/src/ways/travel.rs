@@ -1,11 +1,13 @@
 //! The [`Travel`] of a map.
 
 use std::fmt;
+use std::time::Duration;
 
 use fleet_core::travel::{DEFAULT_CACHE_BYTES, PlaceError};
 use fleet_core::{Place, Point, Travel};
 
 use super::cache::{self, DistanceCache};
+use super::estimates::Estimates;
 use super::network::Access;
 use super::{Length, Link, NONE, graph, metres};
 use crate::SiteMap;
@@ -14,6 +16,9 @@ use crate::SiteMap;
 ///
 /// The first distance from or to a place takes one search over the lanes and the corners of obstacles. A distance that was
 /// asked for before takes nanoseconds. Memory: up to 128 MiB for the distances between 4,096 places, and a budget for searches.
+///
+/// On a large map without one-way lanes, an estimate searches only the surroundings of a place. What it keeps of them takes
+/// up to a quarter of that budget besides.
 pub struct MapTravel {
     map: SiteMap,
     cache: DistanceCache,
@@ -25,6 +30,8 @@ pub struct MapTravel {
     fields: usize,
     /// Counts the distances that were measured.
     clock: u64,
+    /// Made for the first estimate on a large map.
+    estimates: Option<Estimates>,
 }
 
 /// A place as an end of ways. Each pair is for leaving it and for arriving at it.
@@ -66,6 +73,7 @@ impl MapTravel {
             budget: DEFAULT_CACHE_BYTES,
             fields: 0,
             clock: 0,
+            estimates: None,
         }
     }
 
@@ -76,6 +84,30 @@ impl MapTravel {
             budget: bytes,
             ..MapTravel::new(self.map)
         }
+    }
+
+    /// A length that is close to the distance, and never shorter. It depends only on the map and the two places.
+    #[expect(dead_code, reason = "the trait does not call it yet")]
+    pub(crate) fn estimated(&mut self, from: Place, to: Place) -> Option<f64> {
+        let network = self.map.network();
+        let Some(hubs) = network.hubs.as_ref().filter(|_| from != to) else {
+            return self.distance(from, to);
+        };
+        let (from, to) = (self.map.point_of(from)?, self.map.point_of(to)?);
+        let estimates = self
+            .estimates
+            .get_or_insert_with(|| Estimates::new(network, self.budget / 4));
+        let length = estimates.length(network, hubs, from, to)?;
+        (length != NONE).then(|| metres(length))
+    }
+
+    /// About how long a processor takes for the first estimate of a place, for any estimate, and for a path.
+    #[expect(dead_code, reason = "the trait does not call it yet")]
+    pub(crate) fn work(&self) -> [Duration; 3] {
+        self.map
+            .network()
+            .work()
+            .map(|nanos| Duration::from_nanos(nanos as u64))
     }
 
     fn number(&mut self, place: Place) -> Option<usize> {
@@ -107,9 +139,9 @@ impl MapTravel {
             NONE
         } else {
             let over = self.over_graph([a, b]);
-            let (start, end) = (&self.ends[a].access, &self.ends[b].access);
-            let between = self.map.network().direct(start, end, over).unwrap_or(over);
-            between.saturating_add(start.offset).saturating_add(end.offset)
+            self.map
+                .network()
+                .whole(&self.ends[a].access, &self.ends[b].access, over)
         };
         let metres = if length == NONE {
             f64::INFINITY
