@@ -5,7 +5,10 @@ PROGRAMS is the folder of the programs. FOLDER gets a new folder for each PART, 
 
 - `site`: the data and a backup of a site with traffic control, whose robot has died in a bay with a load, and answers about it.
 - `orders`: the data and a backup of a site with halted robots, a retired one, and orders with ids.
-- `archive`: the first lines of a file of the history's archive.
+- `halts`: the data and a backup of a site with named halts, a locked one, an ended one, and a refused order with an id.
+- `witnesses`: the data of a fleet without a server that has replaced a witness.
+- `ages`: the journal of an orchestrator with two ended tasks of different ages.
+- `archive`: the first entries of a segment of the history's archive, their index, and the journal with their task.
 - `body`: the lines between `robot` and a body. `<` is from the body, `>` is to it, and `$` has the arguments of `fleetctl`.
 - `traffic-body`: the same under traffic control, for a body that states its size, takes growing drives, and is blocked once.
 """
@@ -13,6 +16,7 @@ PROGRAMS is the folder of the programs. FOLDER gets a new folder for each PART, 
 from __future__ import annotations
 
 import base64
+import hashlib
 import json
 import os
 import queue
@@ -64,8 +68,11 @@ size = 4
 """,
 }
 WAITING = {"stops": [{"x": 1, "y": 1}], "needs": ["welder"]}
-# The history passes its oldest events to the archive when it has 48 MiB.
-FULL_HISTORY = 50 << 20
+WITNESSES = 'fleet = "alone"\nwitnesses = ["r1", "r2", "r3"]\ntiming.lease = 3.0\ndata = "data"\n'
+# An orchestrator notes how long it has run 64 times in each `remember`, which is once a second here.
+AGES = {"settings.toml": "timing = { keep = 60.0, remember = 64.0 }\n"}
+# The index of a segment has a key of this many bytes for each event. It begins with a hash of the event's id.
+KEY, HASH = 16, 8
 
 DELIVERY = {
     "id": "WMS-2026-12-27-000001",
@@ -147,14 +154,19 @@ class Fleet:
         # With the note of its place on this disk, the folder would count as a copy, and not as one that is upgraded.
         shutil.copytree(self.folder / "data", into / "data", ignore=shutil.ignore_patterns("*.folder", "*.lock"))
 
+    def send(self, path: str, order: Json | None = None, order_id: str = "") -> Json:
+        """Sends one request to `/v1`, and returns whatever comes back."""
+        connection = HTTPConnection("127.0.0.1", self.http, timeout=SECONDS)
+        method, body = ("GET", None) if order is None else ("POST", json.dumps(order))
+        connection.request(method, f"/v1/{path}", body, {"Content-Type": "application/json", "Idempotency-Key": order_id})
+        answer: Json = json.load(connection.getresponse())
+        return answer
+
     def ask(self, path: str, order: Json | None = None, order_id: str = "") -> Json:
         """The answer of `/v1`."""
 
         def answered() -> Json | None:
-            connection = HTTPConnection("127.0.0.1", self.http, timeout=SECONDS)
-            method, body = ("GET", None) if order is None else ("POST", json.dumps(order))
-            connection.request(method, f"/v1/{path}", body, {"Content-Type": "application/json", "Idempotency-Key": order_id})
-            answer: Json = json.load(connection.getresponse())
+            answer = self.send(path, order, order_id)
             if answer.get("refused") or ("error" in answer and not answer["error"]["again"]):
                 sys.exit(f"error: {path}: {answer}")
             return None if "error" in answer else answer
@@ -315,24 +327,98 @@ def record_orders(programs: Path, into: Path, stack: ExitStack) -> None:
     write(into, ORDERS | {"answers.json": by_line(answers)})
 
 
+def record_halts(programs: Path, into: Path, stack: ExitStack) -> None:
+    fleet = Fleet(programs, stack, ORDERS)
+    orchestrator = fleet.start_orchestrator("--events=false")
+    for name in ["locked", "resumed"]:
+        fleet.start("robot", "--id", name)
+    until("both have joined", lambda: len(fleet.ask("robots")["robots"]) == 2)
+    time.sleep(6)  # a new orchestrator allows no backup during its first lease
+
+    fleet.ctl("halt", "resumed", "--as", "anna", "--why", "a test", "--order-id", "1")
+    fleet.ctl("resume", "--halt", fleet.ask("status")["halts"][0]["name"], "--as", "anna")
+    fleet.ctl("halt", "locked", "--as", "anna", "--why", "changing a wheel", "--lock")
+    fleet.ctl("halt", "--all", "--as", "bob", "--why", "visitors")
+    fleet.ctl("resume", "--robot", "resumed", "--as", "bob")
+    # The task comes after the refusal, so that a second try would succeed.
+    answers = {"orders/change": fleet.send("orders/change", {"id": "weld", "priority": "high"}, order_id="2")}
+    fleet.ask("orders/submit", {"tasks": [WAITING | {"id": "weld"}]})
+    answers["status"] = {"halts": fleet.ask("status")["halts"]}
+    time.sleep(3)  # the id of a halt is stored up to two seconds after its answer
+    fleet.save(orchestrator, into)
+    write(into, ORDERS | {"answers.json": by_line(answers)})
+
+
+def record_witnesses(programs: Path, into: Path, stack: ExitStack) -> None:
+    fleet = Fleet(programs, stack, {"settings.toml": ""})
+    write(fleet.folder, {"fleet.toml": WITNESSES})
+    endpoints: list[str] = []
+    robots = []
+    for name in ["r1", "r2", "r3", "r4"]:
+        connect = ["--connect", ",".join(endpoints)] if endpoints else []
+        endpoints.append(f"tcp/127.0.0.1:{free_port()}")
+        robots.append(fleet.start("robot", "--id", name, "--listen", endpoints[-1], *connect))
+    laptop = ["--id", "laptop", "--observer", "--events=false", "--http", f"127.0.0.1:{fleet.http}"]
+    fleet.start("orchestrator", *laptop, "--connect", ",".join(endpoints))
+    until("all have joined", lambda: len(fleet.ask("robots")["robots"]) == len(robots))
+    fleet.ask("orders/submit", {"tasks": [WAITING | {"id": "weld"}]})
+    fleet.ask("orders/halt", {"all": True, "why": "visitors"})
+
+    # A witness that is stopped lets a running robot take its place first.
+    robots[0].terminate()
+    robots[0].wait()
+    time.sleep(3)  # until all have stored the last step of the change
+    answers = {"status": {"halts": fleet.ask("status")["halts"]}}
+    for robot in robots:
+        robot.kill()
+        robot.wait()
+    shutil.copytree(fleet.folder / "data", into / "data", ignore=shutil.ignore_patterns("laptop.*", "r1.*", "*.lock"))
+    write(into, {"answers.json": by_line(answers)})
+
+
+def record_ages(programs: Path, into: Path, stack: ExitStack) -> None:
+    fleet = Fleet(programs, stack, AGES)
+    orchestrator = fleet.start_orchestrator("--events=false")
+    for name, seconds in [("old", 30), ("young", 3)]:
+        fleet.ask("orders/submit", {"tasks": [WAITING | {"id": name}]})
+        fleet.ask("orders/cancel", {"tasks": [name]})
+        time.sleep(seconds)
+    orchestrator.terminate()
+    orchestrator.wait()
+    write(into, AGES)
+    shutil.copy(fleet.folder / "data/orchestrator-1.journal", into)
+
+
+def copy_start_of_segment(segment: Path, count: int, into: Path) -> None:
+    """Copies the first entries of a segment and their part of its index. A whole segment has half a MiB."""
+    lines = segment.read_text(encoding="utf-8").splitlines(keepends=True)[: 1 + count]
+    rows = [json.loads(line) for line in lines[1:]]
+    write(into, {segment.name: "".join(lines)})
+
+    index = segment.with_suffix(".index")
+    first_line, keys = index.read_bytes().split(b"\n", 1)
+    origin, number, *_ = rows[-1]
+    head = json.loads(first_line) | {"end": f"{origin:08x}-{number:x}"}
+    hashes = {hashlib.sha256(row[2]["id"].encode()).digest()[:HASH] for row in rows}
+    kept = [keys[k : k + KEY] for k in range(0, len(keys), KEY) if keys[k : k + HASH] in hashes]
+    (into / index.name).write_bytes(json.dumps(head, separators=(",", ":")).encode() + b"\n" + b"".join(kept))
+
+
 def record_archive(programs: Path, into: Path, stack: ExitStack) -> None:
     fleet = Fleet(programs, stack, {"settings.toml": ""})
-    orchestrator = fleet.start_orchestrator("--events=false")
+    fleet.start_orchestrator("--events=false")
     fleet.ask("orders/submit", {"tasks": [WAITING | {"id": "archived"}]})
     fleet.ask("orders/cancel", {"tasks": ["archived"]})
     until("its end is in the history", lambda: len(fleet.ask("history")["events"]) == 4)
-    answers = {"history?task=archived": fleet.ask("history?task=archived")}
+    answers = {path: fleet.ask(path) for path in ["history?task=archived", "events?what=submitted&what=cancelled&limit=1"]}
+    (into / "data").mkdir()
+    shutil.copy(fleet.folder / "data/orchestrator-1.journal", into / "data")
 
     names = [f"filler-{k:057}" for k in range(1000)]
     fleet.ask("orders/submit", {"tasks": [WAITING | {"id": name} for name in names]})
-    while (size := (fleet.folder / "data/orchestrator-1.history").stat().st_size) < FULL_HISTORY:
-        fleet.ask("orders/pause", {"tasks": names}, order_id=str(size))
-    orchestrator.terminate()
-    orchestrator.wait()
-    fleet.start_orchestrator("--events=false")
-    file = until("events are archived", lambda: min(fleet.folder.glob("data/*.archive/*.jsonl"), default=None))
-    lines = [line for line in file.read_text(encoding="utf-8").splitlines(keepends=True) if "filler-" not in line]
-    write(into / "data" / file.parent.name, {file.name: "".join(lines)})
+    while not (segments := list(fleet.folder.glob("data/*.archive/history-*-1.events"))):
+        fleet.ask("orders/pause", {"tasks": names}, order_id=str(time.monotonic_ns()))
+    copy_start_of_segment(segments[0], 4, into / "data" / segments[0].parent.name)
     write(into, {"answers.json": by_line(answers)})
 
 
@@ -388,6 +474,9 @@ def record_traffic_body(programs: Path, into: Path, stack: ExitStack) -> None:
 PARTS = {
     "site": record_site,
     "orders": record_orders,
+    "halts": record_halts,
+    "witnesses": record_witnesses,
+    "ages": record_ages,
     "archive": record_archive,
     "body": record_body,
     "traffic-body": record_traffic_body,
