@@ -3,8 +3,10 @@
 
 #![allow(deprecated)] // the frozen types of settings must go on reading what they read
 
+mod ages;
 mod archive;
 mod body;
+mod halts;
 mod orders;
 mod site;
 
@@ -22,7 +24,7 @@ use serde_json::Value;
 
 use crate::processes::{Fleet, Process, copy, err, folder, out, until};
 
-fn recorded(name: &str) -> PathBuf {
+pub(crate) fn recorded(name: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR"))
         .join("tests/formats")
         .join(name)
@@ -33,7 +35,7 @@ fn text(name: &str) -> String {
 }
 
 /// What the build that made `recording` has answered.
-fn answered(recording: &str, path: &str) -> Value {
+pub(crate) fn answered(recording: &str, path: &str) -> Value {
     let mut answers: Value = text(&format!("{recording}/answers.json")).parse().unwrap();
     answers.get_mut(path).expect(path).take()
 }

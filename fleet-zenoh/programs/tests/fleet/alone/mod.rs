@@ -3,6 +3,7 @@
 mod examples;
 mod handle;
 mod laptop;
+mod recorded;
 mod replacement;
 
 use std::fs::{self, File};

@@ -18,13 +18,17 @@ const HALTED: [&str; 2] = ["halted-by-name", "halted-with-all"];
 const RESUMED: &str = "resumed";
 const ROBOTS: [&str; 3] = [HALTED[0], HALTED[1], RESUMED];
 
-/// Starts an orchestrator on the recorded folder `from`, without the files of the programs that are `new`.
 fn open(name: &str, from: &str, new: &[&str]) -> (Fleet, Client) {
-    let mut fleet = Fleet::with(name, 0, &text(&format!("{ORDERS}/settings.toml")));
+    open_recording(ORDERS, name, from, new)
+}
+
+/// Starts an orchestrator on the folder `from` of a `recording`, without the files of the programs that are `new`.
+pub(super) fn open_recording(recording: &str, name: &str, from: &str, new: &[&str]) -> (Fleet, Client) {
+    let mut fleet = Fleet::with(name, 0, &text(&format!("{recording}/settings.toml")));
     fleet.orchestrator = None;
     let data = fleet.folder.join("data");
     fs::remove_dir_all(&data).unwrap();
-    copy(&recorded(ORDERS).join(from), &data);
+    copy(&recorded(recording).join(from), &data);
     for entry in fs::read_dir(&data).unwrap() {
         let path = entry.unwrap().path();
         if new.contains(&path.file_stem().unwrap().to_str().unwrap()) {

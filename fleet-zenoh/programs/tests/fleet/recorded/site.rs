@@ -12,6 +12,8 @@ use crate::processes::{Fleet, LONG, Process, copy, err, folder, program, until, 
 const SITE: &str = "facd32eb/site";
 /// This one also has a backup, and its floor is in format 2, with the size of the robot.
 const WITH_HISTORY: &str = "0bc8b400/site";
+/// The same site, as the newest release stores it.
+const NEWEST: &str = "89a0a581/site";
 
 /// An orchestrator with the recorded data, and without a robot that could tell it anything.
 struct Orchestrator {
@@ -212,8 +214,8 @@ fn an_orchestrator_has_the_floor_bay_load_alert_and_feed_that_were_stored() {
     the_site_is_as_it_was(&Orchestrator::start(SITE, "data"));
 }
 
-fn has_sizes_and_history_too(data: &str) {
-    let orchestrator = Orchestrator::start(WITH_HISTORY, data);
+fn has_sizes_and_history_too(site: &'static str, data: &str) {
+    let orchestrator = Orchestrator::start(site, data);
     let checks = &orchestrator.get("status")["restore"];
     assert_eq!(checks.is_object(), data == "backup", "{checks}");
     if data == "backup" {
@@ -228,12 +230,16 @@ fn has_sizes_and_history_too(data: &str) {
 
 #[test]
 fn an_orchestrator_also_has_the_sizes_and_the_history_that_were_stored() {
-    has_sizes_and_history_too("data");
+    for site in [WITH_HISTORY, NEWEST] {
+        has_sizes_and_history_too(site, "data");
+    }
 }
 
 #[test]
 fn a_backup_brings_the_whole_site_back() {
-    has_sizes_and_history_too("backup");
+    for site in [WITH_HISTORY, NEWEST] {
+        has_sizes_and_history_too(site, "backup");
+    }
 }
 
 fn delivers_the_load(name: &str, site: &str) {
@@ -262,4 +268,9 @@ fn a_robot_delivers_the_load_that_it_had_picked_up() {
 #[test]
 fn a_robot_delivers_its_load_from_floor_that_is_stored_in_format_2() {
     delivers_the_load("recorded-floor-2", WITH_HISTORY);
+}
+
+#[test]
+fn a_robot_of_the_newest_release_delivers_its_load() {
+    delivers_the_load("recorded-newest", NEWEST);
 }
