@@ -2,11 +2,15 @@
 
 mod cache;
 mod corners;
+mod estimates;
 mod graph;
+mod hubs;
+mod landmarks;
 mod lanes;
 mod network;
 mod quick;
 mod shifted;
+mod stops;
 mod travel;
 
 pub(crate) use network::{Foot, Network};

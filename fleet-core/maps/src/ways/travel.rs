@@ -1,11 +1,13 @@
 //! The [`Travel`] of a map.
 
 use std::fmt;
+use std::time::Duration;
 
 use fleet_core::travel::{DEFAULT_CACHE_BYTES, PlaceError};
 use fleet_core::{Place, Point, Travel};
 
-use super::cache::{self, DistanceCache, PLACES};
+use super::cache::{self, DistanceCache};
+use super::estimates::Estimates;
 use super::network::Access;
 use super::{Length, Link, NONE, graph, metres};
 use crate::SiteMap;
@@ -14,6 +16,9 @@ use crate::SiteMap;
 ///
 /// The first distance from or to a place takes one search over the lanes and the corners of obstacles. A distance that was
 /// asked for before takes nanoseconds. Memory: up to 128 MiB for the distances between 4,096 places, and a budget for searches.
+///
+/// On a large map without one-way lanes, an estimate searches only the surroundings of a place. What it keeps of them takes
+/// up to a quarter of that budget besides.
 pub struct MapTravel {
     map: SiteMap,
     cache: DistanceCache,
@@ -21,8 +26,12 @@ pub struct MapTravel {
     ends: Vec<End>,
     /// Bytes for the fields of all ends.
     budget: usize,
+    /// How many fields all ends have.
+    fields: usize,
     /// Counts the distances that were measured.
     clock: u64,
+    /// Made for the first estimate on a large map.
+    estimates: Option<Estimates>,
 }
 
 /// A place as an end of ways. Each pair is for leaving it and for arriving at it.
@@ -35,6 +44,12 @@ struct End {
     missed: u32,
     /// The clock when a field was last used.
     used: u64,
+}
+
+impl End {
+    fn fields(&self) -> usize {
+        self.fields.iter().flatten().count()
+    }
 }
 
 /// One straight piece of a way, or one ride in a lift.
@@ -56,7 +71,9 @@ impl MapTravel {
             cache: DistanceCache::new(),
             ends: Vec::new(),
             budget: DEFAULT_CACHE_BYTES,
+            fields: 0,
             clock: 0,
+            estimates: None,
         }
     }
 
@@ -69,27 +86,52 @@ impl MapTravel {
         }
     }
 
+    /// A length that is close to the distance, and never shorter. It depends only on the map and the two places.
+    #[expect(dead_code, reason = "the trait does not call it yet")]
+    pub(crate) fn estimated(&mut self, from: Place, to: Place) -> Option<f64> {
+        let network = self.map.network();
+        let Some(hubs) = network.hubs.as_ref().filter(|_| from != to) else {
+            return self.distance(from, to);
+        };
+        let (from, to) = (self.map.point_of(from)?, self.map.point_of(to)?);
+        let estimates = self
+            .estimates
+            .get_or_insert_with(|| Estimates::new(network, self.budget / 4));
+        let length = estimates.length(network, hubs, from, to)?;
+        (length != NONE).then(|| metres(length))
+    }
+
+    /// About how long a processor takes for the first estimate of a place, for any estimate, and for a path.
+    #[expect(dead_code, reason = "the trait does not call it yet")]
+    pub(crate) fn work(&self) -> [Duration; 3] {
+        self.map
+            .network()
+            .work()
+            .map(|nanos| Duration::from_nanos(nanos as u64))
+    }
+
     fn number(&mut self, place: Place) -> Option<usize> {
         self.cache.number(place).or_else(|| {
             let network = self.map.network();
             let access = network.access(self.map.point_of(place)?).ok()?;
             let links = network.links(&access);
-            self.ends.push(End {
+            let end = End {
                 access,
                 links,
                 fields: [None, None],
                 missed: 0,
                 used: 0,
-            });
-            Some(self.cache.add(place))
+            };
+            let number = self.cache.add(place);
+            self.fields -= self.ends.get(number).map_or(0, End::fields);
+            cache::put(&mut self.ends, number, end);
+            Some(number)
         })
     }
 
     #[cold]
     fn measure(&mut self, from: Place, to: Place) -> Option<f64> {
-        if self.ends.len() + 2 > PLACES {
-            cache::keep(&mut self.ends, &self.cache.thin());
-        }
+        self.cache.thin();
         let (a, b) = (self.number(from)?, self.number(to)?);
         let length = if a == b {
             0
@@ -97,9 +139,9 @@ impl MapTravel {
             NONE
         } else {
             let over = self.over_graph([a, b]);
-            let (start, end) = (&self.ends[a].access, &self.ends[b].access);
-            let between = self.map.network().direct(start, end, over).unwrap_or(over);
-            between.saturating_add(start.offset).saturating_add(end.offset)
+            self.map
+                .network()
+                .whole(&self.ends[a].access, &self.ends[b].access, over)
         };
         let metres = if length == NONE {
             f64::INFINITY
@@ -117,6 +159,7 @@ impl MapTravel {
         let held = (0..2).find(|side| self.ends[pair[*side]].fields[slot(*side)].is_some());
         let side = held.unwrap_or_else(|| {
             self.make_room();
+            self.fields += 1;
             // Planners ask for one place against many. That one is soon missed more often than the others.
             let missed = pair.map(|end| {
                 self.ends[end].missed = self.ends[end].missed.saturating_add(1);
@@ -143,14 +186,14 @@ impl MapTravel {
     /// Drops the fields of the least recently used place, if one more would exceed the budget.
     fn make_room(&mut self) {
         let bytes = self.map.network().forwards.vertices() * size_of::<Length>();
-        let fields = |end: &End| end.fields.iter().flatten().count();
-        if (self.ends.iter().map(fields).sum::<usize>() + 1) * bytes > self.budget
+        if (self.fields + 1) * bytes > self.budget
             && let Some(oldest) = self
                 .ends
                 .iter_mut()
-                .filter(|end| fields(end) > 0)
+                .filter(|end| end.fields() > 0)
                 .min_by_key(|end| end.used)
         {
+            self.fields -= oldest.fields();
             (oldest.fields, oldest.missed) = ([None, None], 0);
         }
     }
