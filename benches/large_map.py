@@ -16,13 +16,14 @@ from pathlib import Path
 
 WIDTH, HEIGHT = 8000, 4000
 WALL, UNKNOWN, FREE = 0, 205, 254
+SCALE = "resolution: 0.05\norigin: [0, 0, 0]\nnegate: 0\noccupied_thresh: 0.65\nfree_thresh: 0.196\n"
 MOST_BYTES = 2_000_000_000
 MODES = {"ghosts": ["--no-traffic"], "traffic": ["--traffic"], "wide": ["--traffic", "--radius", "0.3"]}
 
 
-def paint(cells: bytearray, left: int, top: int, width: int, height: int, grey: int = WALL) -> None:
+def paint(cells: bytearray, left: int, top: int, width: int, height: int, grey: int = WALL, columns: int = WIDTH) -> None:
     for row in range(top, top + height):
-        cells[row * WIDTH + left : row * WIDTH + left + width] = bytes([grey]) * width
+        cells[row * columns + left : row * columns + left + width] = bytes([grey]) * width
 
 
 def empty() -> bytearray:
@@ -82,10 +83,7 @@ def write_scenario(folder: Path, floor: str) -> Path:
     draw, encode = FLOORS[floor]
     image, file = f"{floor}.{encode.__name__}", folder / f"{floor}.toml"
     (folder / image).write_bytes(encode(draw()))
-    file.with_suffix(".yaml").write_text(
-        f"image: {image}\nresolution: 0.05\norigin: [0, 0, 0]\nnegate: 0\noccupied_thresh: 0.65\nfree_thresh: 0.196\n",
-        encoding="utf-8",
-    )
+    file.with_suffix(".yaml").write_text(f"image: {image}\n{SCALE}", encoding="utf-8")
     file.write_text(
         f"map = '{floor}.yaml'\npool = 100\n[bodies]\n[[robots]]\ncount = 50\n[[tasks]]\ncount = 2000\nkind = 'delivery'\n",
         encoding="utf-8",

@@ -36,6 +36,7 @@ class Fleet:
 
     def __init__(self, folder: Path, orchestrators: int, robots: int, more: str = "") -> None:
         self.folder = folder
+        self.programs = PROGRAMS
         self.links = {f"o{k}": f"tcp/127.0.0.1:{free_port()}" for k in range(1, orchestrators + 1)}
         self.urls = {name: f"http://127.0.0.1:{free_port()}" for name in self.links}
         self.metrics = {name: f"127.0.0.1:{free_port()}" for name in self.links}
@@ -74,7 +75,7 @@ class Fleet:
 
     def ctl(self, *arguments: str, given: object = None, check: bool = True) -> subprocess.CompletedProcess[str]:
         """Runs `fleetctl`, with `given` as JSON on its standard input."""
-        command = [str(PROGRAMS / "fleetctl"), "--config", "fleet.toml", "--timeout", "60", *arguments]
+        command = [str(self.programs / "fleetctl"), "--config", "fleet.toml", "--timeout", "60", *arguments]
         text, variables = "" if given is None else json.dumps(given), self.variables("fleetctl")
         done = subprocess.run(command, cwd=self.folder, env=variables, input=text, capture_output=True, text=True, check=False)
         assert not check or done.returncode == 0, f"fleetctl {arguments[0]}: {done.stdout[-500:]}{done.stderr[-500:]}"
@@ -119,7 +120,7 @@ class Fleet:
             return dict(json.load(answer))
 
     def _run(self, name: str, program: str, *arguments: str) -> None:
-        command = [str(PROGRAMS / program), "--config", "fleet.toml", "--id", name, *arguments]
+        command = [str(self.programs / program), "--config", "fleet.toml", "--id", name, *arguments]
         with (self.folder / f"{name}.log").open("ab") as log:
             self.processes[name] = subprocess.Popen(
                 command, cwd=self.folder, env=self.variables(name), stdin=subprocess.DEVNULL, stdout=log, stderr=log
