@@ -22,6 +22,10 @@ pub(super) struct OpenEstimates {
 }
 
 impl OpenEstimates {
+    pub(super) const fn is_empty(&self) -> bool {
+        self.all.is_empty()
+    }
+
     pub(super) fn begin(
         &mut self,
         context: &Context,
@@ -39,7 +43,7 @@ impl OpenEstimates {
 
     /// Asks the node, if that is due, and answers what it has finished.
     pub(super) fn look(&mut self, context: &Context) {
-        if self.all.is_empty() || self.looked.is_some_and(|looked| looked.elapsed() < LOOK) {
+        if self.is_empty() || self.looked.is_some_and(|looked| looked.elapsed() < LOOK) {
             return;
         }
         let open = std::mem::take(&mut self.all);

@@ -9,7 +9,7 @@ use zenoh::query::Query;
 use super::audit::reply;
 use super::context::{Context, read};
 use super::ids::hash;
-use super::open::{LOOK, OpenQueries};
+use super::open::{OpenQueries, pause};
 use crate::ask::{self, HaltNames, Refusal};
 
 /// Whether a question halts or resumes robots, or is the marker of such an order.
@@ -24,7 +24,7 @@ pub(super) fn is_urgent(query: &Query) -> bool {
 pub(super) fn work(context: &Context, orders: &Receiver<Query>, stop: &AtomicBool) {
     let mut open = OpenQueries::default();
     while !(stop.load(Ordering::Relaxed) && open.is_empty()) {
-        match orders.recv_timeout(LOOK) {
+        match orders.recv_timeout(pause(open.is_empty())) {
             Ok(query) => {
                 if let Err(refusal) = answer(context, &query, &mut open) {
                     context.audit_writer.refuse(&query, &refusal);

@@ -56,7 +56,7 @@ pub use context::Identity;
 use context::{Context, busy, parse, read};
 use estimate::OpenEstimates;
 use news::Publishers;
-use open::{LOOK, OpenQueries};
+use open::OpenQueries;
 
 /// Events that wait to be told.
 const ROOM: usize = 8_192;
@@ -309,7 +309,8 @@ impl RequestServer {
 impl Worker {
     fn work(&mut self, stop: &AtomicBool) {
         while !(stop.load(Ordering::Relaxed) && self.open.is_empty()) {
-            match self.from.recv_timeout(LOOK) {
+            let is_idle = self.open.is_empty() && self.estimates.is_empty();
+            match self.from.recv_timeout(open::pause(is_idle)) {
                 Ok(Item::Question(query)) => {
                     self.questions.fetch_sub(1, Ordering::Relaxed);
                     if let Err(refusal) = self.answer(&query) {

@@ -22,6 +22,13 @@ use crate::node;
 const OPEN: usize = 64;
 /// Time between two questions to the node.
 pub(super) const LOOK: Duration = Duration::from_millis(20);
+/// The longest sleep of a thread with nothing open. A new query wakes it at once, so only the program's end waits for this.
+const IDLE: Duration = Duration::from_millis(100);
+
+/// How long a thread may wait for its next query, before it looks at those that are open.
+pub(super) const fn pause(is_idle: bool) -> Duration {
+    if is_idle { IDLE } else { LOOK }
+}
 
 #[derive(Default)]
 pub(super) struct OpenQueries {
