@@ -52,6 +52,7 @@ const NOT_IN_LOCKSTEP: [&str; 27] = [
     "duplicate",
     "reorder",
     "delay",
+    "slow_cores",
     "robot",
     "map",
     "start",
@@ -151,6 +152,11 @@ pub(crate) struct Args {
     /// Shortest and longest delay of a message, in seconds: 0.005,0.04.
     #[arg(long, value_name = "MIN,MAX", value_parser = delays, help_heading = "Network")]
     delay: Option<(Duration, Duration)>,
+
+    /// How many times as long the nodes take to compute as a fast core does. At 0, computing is free [default: the
+    /// scenario's, or 1].
+    #[arg(long, value_name = "FACTOR", value_parser = slow_cores, help_heading = "Network")]
+    pub(crate) slow_cores: Option<f64>,
 
     /// The size of the fleet, or several to sweep: 4,8,12 or 4..8 or 10..50:10 [default: the file's, else 20].
     ///
@@ -408,6 +414,14 @@ fn svg(text: &str) -> Result<PathBuf, String> {
     is_svg
         .then(|| text.into())
         .ok_or_else(|| "the plot is SVG: end its name with .svg".into())
+}
+
+fn slow_cores(text: &str) -> Result<f64, String> {
+    let factor = text
+        .parse()
+        .ok()
+        .filter(|factor| (0.0..=1_000.0).contains(factor));
+    factor.ok_or_else(|| "must be a number from 0 to 1000, such as 10".to_owned())
 }
 
 fn share(text: &str) -> Result<f64, String> {

@@ -37,7 +37,8 @@ impl Input {
         options: &Options,
         charger_count: Option<usize>,
     ) -> Result<(Self, Operations), Box<dyn std::error::Error>> {
-        let (mut input, operations) = Self::read_files(args, options)?;
+        let (mut input, mut operations) = Self::read_files(args, options)?;
+        operations.slow_cores = args.slow_cores.or(operations.slow_cores);
         if args.at_release {
             submit_at_release(&mut input.scenario)?;
         }

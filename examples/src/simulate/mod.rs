@@ -9,6 +9,7 @@ mod input;
 mod live;
 mod lockstep;
 mod output;
+mod pause;
 mod rollout;
 mod run;
 mod simulation;

@@ -11,6 +11,7 @@ use fleet_live::run::{ResourceFigures, Results};
 
 use super::args::Args;
 use super::figures::{Figures, Group};
+use super::pause::LongestPause;
 use super::rollout::RolloutSummary;
 use super::traffic::TrafficSummary;
 
@@ -22,6 +23,7 @@ pub(super) struct Output<'a> {
     pub(super) resources: Vec<ResourceFigures>,
     pub(super) rollout: Option<RolloutSummary>,
     pub(super) traffic: TrafficSummary,
+    pub(super) longest_pause: Option<LongestPause>,
 }
 
 impl Output<'_> {
@@ -56,6 +58,7 @@ impl Output<'_> {
             rollout: Option<&'a RolloutSummary>,
             #[serde(flatten)]
             traffic: &'a TrafficSummary,
+            longest_pause: Option<&'a LongestPause>,
         }
 
         serde_json::to_string_pretty(&Json {
@@ -66,6 +69,7 @@ impl Output<'_> {
             resources: &self.resources,
             rollout: self.rollout.as_ref(),
             traffic: &self.traffic,
+            longest_pause: self.longest_pause.as_ref(),
         })
     }
 
@@ -73,7 +77,10 @@ impl Output<'_> {
         let (summary, settings) = (self.summary, &self.summary.settings);
         let mut groups = self.results.rows();
         // Messages and computing time stay last.
-        let effort = groups.pop();
+        let mut effort = groups.pop();
+        if let Some((effort, pause)) = effort.as_mut().zip(self.longest_pause.as_ref()) {
+            effort.rows.push(pause.fact());
+        }
         groups.extend(ResourceFigures::groups(&self.resources));
         groups.extend(self.rollout.as_ref().map(RolloutSummary::group));
         groups.extend(effort);

@@ -17,6 +17,7 @@ use super::args::Args;
 use super::figures::{Figures, Group, RobotTime, Unfinished, Wait, Waits};
 use super::input::Input;
 use super::output::Output;
+use super::pause::LongestPause;
 use super::rollout::RolloutSummary;
 use super::traffic::TrafficSummary;
 use super::watch::{StatusBar, Watcher};
@@ -265,6 +266,7 @@ impl Run {
             resources: recorder.log.resource_figures(summary.duration),
             rollout: self.updates.as_ref().map(RolloutSummary::new),
             traffic: self.traffic(input),
+            longest_pause: LongestPause::of(&self.sim, &input.scenario),
         }
     }
 

@@ -189,10 +189,16 @@ struct TierSearch {
 impl Improvement {
     /// `None` if the cluster has no robot.
     pub(crate) fn new(cluster: &Cluster<'_>) -> Option<Self> {
-        let frozen: Vec<Frozen> = cluster.schedules.iter().map(|schedule| schedule.frozen()).collect();
+        let frozen: Vec<Frozen> = cluster
+            .schedules
+            .iter()
+            .map(|schedule| schedule.frozen())
+            .collect();
         let clock = Clock(frozen.iter().map(|frozen| frozen.at).min()?);
         let mut places = Places::default();
-        let robot = |(number, frozen): (usize, &Frozen)| cluster.robot(number, frozen, places.number(frozen.place), clock);
+        let robot = |(number, frozen): (usize, &Frozen)| {
+            cluster.robot(number, frozen, places.number(frozen.place), clock)
+        };
         let mut robots: Vec<Robot> = frozen.iter().enumerate().map(robot).collect();
         let (movable, given) = cluster.movable(&mut places);
         let mut urgencies: Vec<Urgency> = movable.iter().map(|task| task.job.urgency()).collect();
@@ -248,7 +254,9 @@ impl Improvement {
         let all = &self.places.all;
         if let Some(from) = all.get(self.lengths.len() / all.len()) {
             travel.prepare(*from);
-            let row = all.iter().map(|to| way(travel, *from, *to).unwrap_or(f64::INFINITY));
+            let row = all
+                .iter()
+                .map(|to| way(travel, *from, *to).unwrap_or(f64::INFINITY));
             self.lengths.extend(row);
         } else {
             self.work += LENGTH * self.lengths.len() as u32;
@@ -276,12 +284,18 @@ impl Improvement {
             return Some(());
         };
         // Each class gets a part of the budget in proportion to its tasks.
-        let [from, until] = [0, running.own].map(|more| (self.done + more) as f64 / self.movable.len() as f64);
+        let [from, until] =
+            [0, running.own].map(|more| (self.done + more) as f64 / self.movable.len() as f64);
         let rounds = running.search.rounds();
         let part = (budget.spent(self.rounds + rounds) - from) / (until - from);
         if part >= 1.0 {
             let best = running.search.into_best(&running.model);
-            let tasks = |route: &Vec<(u32, u32)>| route.iter().map(|visit| running.tasks[visit.0 as usize]).collect();
+            let tasks = |route: &Vec<(u32, u32)>| {
+                route
+                    .iter()
+                    .map(|visit| running.tasks[visit.0 as usize])
+                    .collect()
+            };
             self.routes = best.routes.iter().map(tasks).collect();
             for (task, bound) in tier.bounds(ways, &self.robots, &self.routes) {
                 self.movable[task].bound = bound;
@@ -491,7 +505,12 @@ impl Tier<'_> {
         let leg = self.cost_of_leg(ways, robots, &search.best(), &tasks) / search.leg();
         let hot = if self.cluster.warm { 0.1 } else { 1.0 };
         let search = Paused::begin(search.with_heat(hot * leg, 0.01 * leg));
-        Some(TierSearch { model, search, tasks, own })
+        Some(TierSearch {
+            model,
+            search,
+            tasks,
+            own,
+        })
     }
 
     /// What each of the `tasks` costs more, for each pace.

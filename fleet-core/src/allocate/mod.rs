@@ -21,7 +21,9 @@ pub use auction::{Auction, Award, Rule};
 pub(crate) use improve::Cluster;
 pub use improve::improve;
 pub use problem::{Plan, Problem, Unserved};
-pub(crate) use replan::{Backlog, Effort, Extension, GroupSearch, Planning, RobotInPlan, Routes, Snapshot, TaskInPlan};
+pub(crate) use replan::{
+    Backlog, Effort, Extension, GroupSearch, Planning, RobotInPlan, Routes, Snapshot, TaskInPlan,
+};
 pub use replan::{Change, Replanner, Replanning};
 pub use request::{PlanReply, PlanRequest};
 pub use sequential::sequential_auction;

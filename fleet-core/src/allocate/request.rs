@@ -56,7 +56,10 @@ impl PlanRequest {
     /// that are left.
     pub fn solve<T: Travel + ?Sized>(self, budget: &mut dyn Budget, travel: &mut T) -> PlanReply {
         let (number, mut unsearched) = (self.number, self.unsearched.clone());
-        let effort = Effort { times: EXTRA_EFFORT, ..self.effort };
+        let effort = Effort {
+            times: EXTRA_EFFORT,
+            ..self.effort
+        };
         let mut planning = PlanRequest { effort, ..self }.begin();
         let mut meter = Meter::default();
         let travel = &mut Metered::new(travel, &mut meter);
@@ -68,7 +71,11 @@ impl PlanRequest {
                 _ => break,
             }
         }
-        PlanReply { number, routes: planning.plan.routes(), unsearched }
+        PlanReply {
+            number,
+            routes: planning.plan.routes(),
+            unsearched,
+        }
     }
 
     /// Returns the work on the first group.
@@ -163,8 +170,8 @@ mod tests {
     use alloc::vec;
 
     use super::*;
-    use crate::allocate::{RobotInPlan, TaskInPlan};
     use crate::allocate::search::Rounds;
+    use crate::allocate::{RobotInPlan, TaskInPlan};
     use crate::holdup::WayTable;
     use crate::sorted::SortedMap;
     use crate::urgency::{PriorityScheme, Scheme};

@@ -40,7 +40,10 @@ impl Hearing {
     }
 
     pub(super) fn excuse(&mut self, excuse: &dyn Fn(&mut Time)) {
-        self.heard.values_mut().chain(self.led.values_mut()).for_each(excuse);
+        self.heard
+            .values_mut()
+            .chain(self.led.values_mut())
+            .for_each(excuse);
     }
 
     fn is_silent(&self, witness: NodeId, now: Time, config: &Config) -> bool {

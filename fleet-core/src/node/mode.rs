@@ -94,7 +94,10 @@ impl Ladder {
     pub(super) fn excuse(&mut self, excuse: &dyn Fn(&mut Time)) {
         for contact in [&mut self.leader, &mut self.witness, &mut self.others] {
             if let Some(heard) = &mut contact.heard
- && contact.has_spoken { excuse(&mut heard.last); }
+                && contact.has_spoken
+            {
+                excuse(&mut heard.last);
+            }
         }
     }
 

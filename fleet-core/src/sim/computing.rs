@@ -67,7 +67,10 @@ impl Core {
 
     /// Keeps the `rest` of what has waited, if the node is busy again. Returns whether it is.
     pub(super) fn keep_all(&mut self, rest: &mut Waiting) -> bool {
-        self.waiting.as_mut().map(|waiting| std::mem::swap(waiting, rest)).is_some()
+        self.waiting
+            .as_mut()
+            .map(|waiting| std::mem::swap(waiting, rest))
+            .is_some()
     }
 
     /// The process has died, and what waited for it is lost.
@@ -87,14 +90,18 @@ impl Sim {
     /// If `slowness` is not from 0 to 1,000. Nothing has changed then.
     pub fn set_slowness(&mut self, slowness: f64) -> Result<(), Invalid> {
         let slowness = in_range("slowness", slowness, 0.0, SLOWEST)?;
-        self.slots.iter_mut().for_each(|slot| slot.core.slowness = slowness);
+        self.slots
+            .iter_mut()
+            .for_each(|slot| slot.core.slowness = slowness);
         Ok(())
     }
 
     /// Returns the node that has computed for longest in one call, and for how long. `None` while computing is free.
     pub fn longest_pause(&self) -> Option<(NodeId, Duration)> {
         let pauses = self.slots.iter().map(|slot| (slot.node.id(), slot.core.longest));
-        pauses.filter(|(_, pause)| !pause.is_zero()).max_by_key(|(_, pause)| *pause)
+        pauses
+            .filter(|(_, pause)| !pause.is_zero())
+            .max_by_key(|(_, pause)| *pause)
     }
 
     /// In a third of the storms, each node gets a core that is up to ten times as slow.

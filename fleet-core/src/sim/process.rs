@@ -44,7 +44,11 @@ impl Sim {
         frame: &Arc<[u8]>,
         observer: &mut dyn Observer,
     ) {
-        if self.slots[to].up && self.understands(to, frame) && !self.keep_waiting(to, from, frame) && !self.slots[to].core.keep(Some((from, frame))) {
+        if self.slots[to].up
+            && self.understands(to, frame)
+            && !self.keep_waiting(to, from, frame)
+            && !self.slots[to].core.keep(Some((from, frame)))
+        {
             let id = self.slots[to].node.id();
             self.notify(to, &Happening::Delivered { from, to: id, frame }, observer);
             self.with(to, observer, |node, now, travel| {

@@ -115,8 +115,20 @@ impl<'a> HeldUp<'a> {
         let Some(Holdups { ways, queues }) = self.own.holdups.as_deref().filter(|_| !from.is_at(to)) else {
             return 0.0;
         };
-        let row = position(&ways.rows, |(place, _)| *place, from, &mut self.own.rows, &mut self.map);
-        let column = position(&ways.stops, |place| *place, to, &mut self.own.columns, &mut self.map);
+        let row = position(
+            &ways.rows,
+            |(place, _)| *place,
+            from,
+            &mut self.own.rows,
+            &mut self.map,
+        );
+        let column = position(
+            &ways.stops,
+            |place| *place,
+            to,
+            &mut self.own.columns,
+            &mut self.map,
+        );
         let on_way = row
             .zip(column)
             .and_then(|(row, column)| ways.rows[row].1.get(column));
@@ -214,7 +226,7 @@ mod tests {
         };
         let holdups = Holdups::new(Arc::new(ways), [(east, 30)].into_iter().collect());
         let (mut map, mut meter) = (Euclidean, Meter::default());
- let mut travel = HeldUp::new(&mut map, &mut meter, holdups);
+        let mut travel = HeldUp::new(&mut map, &mut meter, holdups);
         let mut metres = |from, to| travel.distance(Place::at(from, 0.0), Place::at(to, 0.0)).unwrap();
         assert_eq!([metres(0.0, 20.0), metres(20.0, 0.0)], [57.0, 20.0]);
         assert_eq!(

@@ -5,6 +5,7 @@
 //! before, and not from the cache of the map, which other nodes of a simulation or the application may have filled.
 
 use alloc::vec::Vec;
+use core::fmt;
 use core::hash::{Hash, Hasher};
 use core::time::Duration;
 
@@ -21,16 +22,65 @@ pub(crate) const AT_ONCE: Duration = Duration::from_micros(1);
 /// The nanoseconds that a planner spends on what it does with one distance.
 const USE_OF_DISTANCE: u64 = 15;
 
-/// A meter remembers the places that were asked about in this many bits, and forgets them when a quarter are set.
-const BITS: usize = 1 << 16;
+/// A pair of places that costs less than this many nanoseconds is not worth remembering, and is charged each time.
+const CHEAP_PAIR: u64 = 30;
 
 /// The work that a node or a job has done. It decides only where a computation pauses, so all meters count as equal.
 #[derive(Clone, Default, Debug)]
 pub(crate) struct Meter {
     nanoseconds: u64,
-    /// A bit for the hash of each known place. This stays empty on maps for which a new place costs nothing.
-    known: Vec<u64>,
-    places: usize,
+    /// What was asked about before, and so costs nothing more.
+    places: Known<16>,
+    pairs: Known<19>,
+}
+
+/// A bit for each hash of `BITS` bits that was seen. It takes no memory before the first one, and forgets all of them
+/// when a quarter of its bits are set, as the cache of a map forgets.
+#[derive(Clone, Default)]
+struct Known<const BITS: u32> {
+    words: Vec<u64>,
+    count: usize,
+}
+
+impl<const BITS: u32> Known<BITS> {
+    /// Notes a hash, and returns whether it is new.
+    #[inline]
+    fn learn(&mut self, hash: u64) -> bool {
+        let bit = (hash >> (64 - BITS)) as usize;
+        let is_new = self
+            .words
+            .get(bit / 64)
+            .is_none_or(|word| word >> (bit % 64) & 1 == 0);
+        if is_new {
+            if self.count.is_multiple_of(1 << (BITS - 2)) {
+                self.words = alloc::vec![0; 1 << (BITS - 6)];
+            }
+            self.count += 1;
+            self.words[bit / 64] |= 1 << (bit % 64);
+        }
+        is_new
+    }
+}
+
+impl<const BITS: u32> fmt::Debug for Known<BITS> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.count.fmt(f)
+    }
+}
+
+/// Fibonacci hashing: the high bits depend on all bits of the key.
+#[inline]
+const fn spread(key: u64) -> u64 {
+    key.wrapping_mul(0x9e37_79b9_7f4a_7c15)
+}
+
+#[inline]
+fn hash(place: Place) -> u64 {
+    spread(match place {
+        // Round coordinates differ only in their high bits, which a product would lose.
+        Place::Point(point) => point.x().to_bits().rotate_right(40) ^ point.y().to_bits().rotate_right(20),
+        Place::Site(number) => u64::from(number),
+    })
 }
 
 impl PartialEq for Meter {
@@ -54,37 +104,13 @@ impl Meter {
     pub(crate) const fn charge(&mut self, work: Duration) {
         self.nanoseconds += work.as_nanos() as u64;
     }
-
-    /// Notes a place, and returns whether it is new.
-    #[inline]
-    fn learn(&mut self, place: Place) -> bool {
-        let key = match place {
-            Place::Point(point) => point.x().to_bits().rotate_right(40) ^ point.y().to_bits().rotate_right(20),
-            Place::Site(number) => u64::from(number),
-        };
-        let bit = (key.wrapping_mul(0x9e37_79b9_7f4a_7c15) >> (64 - BITS.ilog2())) as usize;
-        let is_new = self.known.get(bit / 64).is_none_or(|word| word >> (bit % 64) & 1 == 0);
-        if is_new {
-            self.remember(bit);
-        }
-        is_new
-    }
-
-    #[cold]
-    fn remember(&mut self, bit: usize) {
-        if self.places.is_multiple_of(BITS / 4) {
-            self.known = alloc::vec![0; BITS / 64];
-        }
-        self.places += 1;
-        self.known[bit / 64] |= 1 << (bit % 64);
-    }
 }
 
 /// A map that is lent to one call: it answers with [estimates](Travel::estimate), and charges them to a meter.
 pub(crate) struct Metered<'a, T: ?Sized = dyn Travel + 'a> {
     map: &'a mut T,
     meter: &'a mut Meter,
-    /// The nanoseconds of a new place and of a distance.
+    /// The nanoseconds of a new place and of a new pair.
     place: u64,
     pair: u64,
     /// The reading of the meter at which this call has had its slice.
@@ -98,7 +124,7 @@ impl<'a, T: Travel + ?Sized> Metered<'a, T> {
         let nanoseconds = |cost: Duration| cost.min(Duration::from_secs(1)).as_nanos() as u64;
         Metered {
             place: nanoseconds(costs.place),
-            pair: nanoseconds(costs.pair) + USE_OF_DISTANCE,
+            pair: nanoseconds(costs.pair),
             end: meter.nanoseconds + SLICE.as_nanos() as u64,
             map,
             meter,
@@ -115,7 +141,7 @@ impl<'a, T: Travel + ?Sized> Metered<'a, T> {
 
     #[inline]
     pub(super) fn expect(&mut self, place: Place) {
-        if self.place > 0 && self.meter.learn(place) {
+        if self.place > 0 && self.meter.places.learn(hash(place)) {
             self.meter.nanoseconds += self.place;
         }
     }
@@ -128,9 +154,17 @@ impl<'a, T: Travel + ?Sized> Metered<'a, T> {
 impl<T: Travel + ?Sized> Travel for Metered<'_, T> {
     #[inline]
     fn distance(&mut self, from: Place, to: Place) -> Option<f64> {
-        self.meter.nanoseconds += self.pair;
+        self.meter.nanoseconds += USE_OF_DISTANCE;
+        if self.pair < CHEAP_PAIR
+            || self
+                .meter
+                .pairs
+                .learn(spread(hash(from).rotate_left(29) ^ hash(to)))
+        {
+            self.meter.nanoseconds += self.pair;
+        }
         self.expect(from);
- self.expect(to);
+        self.expect(to);
         self.map.estimate(from, to)
     }
 

@@ -10,6 +10,7 @@ use fleet_core::drive::NodeAccess;
 
 use super::Turn;
 use super::answer::{self, Answer, AskError};
+use super::worker::Worker;
 
 /// Commands that wait; more are refused.
 pub(super) const QUEUE: usize = 1_024;
@@ -124,6 +125,10 @@ impl Handle {
         self.owner.unpark();
     }
 
+    pub(super) const fn owner(&self) -> &Thread {
+        &self.owner
+    }
+
     pub(super) fn is_owner(&self) -> bool {
         thread::current().id() == self.owner.id()
     }
@@ -161,6 +166,8 @@ struct Commands {
     waiting: [VecDeque<Command>; 2],
     /// Whether somebody will come for them.
     open: bool,
+    /// A worker that the node's thread has not taken over yet.
+    worker: Option<Worker>,
 }
 
 impl std::fmt::Debug for Commands {
@@ -188,6 +195,14 @@ impl Mailbox {
 
     pub(super) fn next(&self, lane: Lane) -> Option<Command> {
         self.lock().waiting[lane as usize].pop_front()
+    }
+
+    pub(super) fn offer_worker(&self, worker: Worker) {
+        self.lock().worker = Some(worker);
+    }
+
+    pub(super) fn take_worker(&self) -> Option<Worker> {
+        self.lock().worker.take()
     }
 
     pub(super) fn is_waiting(&self) -> bool {

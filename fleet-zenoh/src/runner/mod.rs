@@ -3,6 +3,7 @@
 pub(crate) mod answer;
 mod calendar;
 mod handle;
+mod worker;
 
 use std::io;
 use std::sync::Arc;
@@ -17,6 +18,7 @@ use fleet_core::journal::{MemoryStorage, Storage};
 use fleet_core::{Driver, Event, Time, Travel};
 use handle::{Gate, Lane, Mailbox};
 pub use handle::{Handle, PostError};
+use worker::Worker;
 
 use crate::arrivals::{Arrivals, this_thread};
 
@@ -145,6 +147,19 @@ impl<T: Arrivals, S: Storage> Runner<T, S> {
         self.handle.clone()
     }
 
+    /// Starts a second thread that does the node's [jobs](fleet_core::Node::take_job), such as the search for a better plan.
+    /// `travel` must be another copy of the node's map.
+    ///
+    /// Without this, the node's own thread does them in short slices, between its answers.
+    ///
+    /// # Errors
+    /// If the system cannot start a thread.
+    pub fn spawn_worker(&self, travel: impl Travel + Send + 'static) -> io::Result<()> {
+        let worker = Worker::spawn(travel, self.handle.owner().clone())?;
+        self.handle.mailbox().offer_worker(worker);
+        Ok(())
+    }
+
     /// Stops the node, and closes its journal and its transport. Blocks for `within` at most.
     ///
     /// # Errors
@@ -227,6 +242,7 @@ where
 {
     fn run(&mut self, mailbox: &Mailbox) {
         self.driver.transport_mut().wake(this_thread());
+        let mut worker = None;
         while !mailbox.is_stopping() {
             self.calendar.keep(self.driver.node_mut(), (self.clock)());
             self.obey(mailbox, COMMANDS);
@@ -234,6 +250,10 @@ where
             self.driver.step((self.clock)(), &mut self.travel);
             (self.on_step)(self.driver.transport(), began.elapsed());
             self.dispatch_events(mailbox);
+            worker = mailbox.take_worker().or(worker);
+            if let Some(worker) = &worker {
+                worker.exchange(&mut self.driver.turn((self.clock)(), &mut self.travel));
+            }
             mailbox.set_journal_fails(self.driver.journal_failure().is_some());
             self.park(mailbox);
         }

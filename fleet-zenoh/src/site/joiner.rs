@@ -249,6 +249,9 @@ impl Joiner {
         let runner = Runner::spawn_observed(driver, planner, self.clock, on_event, self.on_step);
         let no_thread = |error| format!("no thread could be started: {error}");
         let runner = runner.map_err(no_thread)?;
+        runner
+            .spawn_worker(Planner::of_robot(map.clone()))
+            .map_err(no_thread)?;
         let follower = Follower::new(&map, &session, &fleet, id, self.has_rules);
         let network = Network {
             fleet: Fleet::new(id, runner.handle(), inbox).map_err(no_thread)?,

@@ -21,6 +21,7 @@ pub(super) struct File {
     pub(super) open_floor: Option<OpenFloor>,
     pub(super) duration: Option<f64>,
     pub(super) rescue: Option<f64>,
+    pub(super) slow_cores: Option<f64>,
     pub(super) pool: Option<usize>,
     pub(super) pattern: Option<Pattern>,
     pub(super) servers: Option<usize>,

@@ -1,4 +1,5 @@
-//! What a run has beside its [`Scenario`]: `[[settings]]`, `[rollout]`, `rescue`, `[traffic]`, and bodies with what they meet.
+//! What a run has beside its [`Scenario`]: `[[settings]]`, `[rollout]`, `rescue`, `slow_cores`, `[traffic]`, and bodies with
+//! what they meet.
 
 use fleet_core::Time;
 use fleet_core::settings::Values;
@@ -21,6 +22,8 @@ pub(crate) struct Operations {
     changes: Vec<(Origin, Change)>,
     rollout: Option<UpdateSetup>,
     rescue: Option<std::time::Duration>,
+    /// How many times as long computing takes as on a fast core.
+    pub(crate) slow_cores: Option<f64>,
     pub(crate) traffic: Traffic,
     pub(crate) bodies: Option<BodyModel>,
     /// By robot. Empty for a map or a published problem.
@@ -81,6 +84,10 @@ impl Operations {
         let rollout = rollout.map_err(|wrong| document.wrong(wrong.within("rollout")))?;
         let rescue = file.rescue.map(|seconds| values::seconds("rescue", seconds));
         let rescue = rescue.transpose().map_err(|wrong| document.wrong(wrong))?;
+        let slow_cores = file
+            .slow_cores
+            .map(|factor| values::number("slow_cores", factor, 0.0, 1_000.0));
+        let slow_cores = slow_cores.transpose().map_err(|wrong| document.wrong(wrong))?;
         let traffic = file
             .traffic
             .map(|keys| traffic::read(&keys, &Regions::on(&scenario.floor, site)));
@@ -99,6 +106,7 @@ impl Operations {
             changes,
             rollout,
             rescue,
+            slow_cores,
             traffic: Traffic {
                 footprints: robots::footprints(&file.robots, &sizes)
                     .map_err(|wrong| document.wrong(wrong))?,
@@ -145,6 +153,8 @@ impl Operations {
         if let Some(patience) = self.rescue {
             sim.attend(Time::ZERO, patience);
         }
+        sim.set_slowness(self.slow_cores.unwrap_or(1.0))
+            .map_err(|error| Origin::file(&scenario.name).wrong(error))?;
         Ok(self.rollout.map(Updates::new))
     }
 }

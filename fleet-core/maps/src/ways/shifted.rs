@@ -1,6 +1,6 @@
 //! Ways between points that count from another origin than that of the map.
 
-use fleet_core::travel::PlaceError;
+use fleet_core::travel::{Costs, PlaceError};
 use fleet_core::{Place, Point, Travel};
 
 use super::travel::MapTravel;
@@ -21,6 +21,15 @@ impl Travel for Shifted {
     fn distance(&mut self, from: Place, to: Place) -> Option<f64> {
         self.travel
             .distance(on_map(self.corner, from), on_map(self.corner, to))
+    }
+
+    fn estimate(&mut self, from: Place, to: Place) -> Option<f64> {
+        self.travel
+            .estimate(on_map(self.corner, from), on_map(self.corner, to))
+    }
+
+    fn costs(&self) -> Costs {
+        self.travel.costs()
     }
 
     fn check(&self, place: Place) -> Result<(), PlaceError> {

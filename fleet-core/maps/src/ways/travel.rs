@@ -3,7 +3,7 @@
 use std::fmt;
 use std::time::Duration;
 
-use fleet_core::travel::{DEFAULT_CACHE_BYTES, PlaceError};
+use fleet_core::travel::{Costs, DEFAULT_CACHE_BYTES, PlaceError};
 use fleet_core::{Place, Point, Travel};
 
 use super::cache::{self, DistanceCache};
@@ -17,7 +17,7 @@ use crate::SiteMap;
 /// The first distance from or to a place takes one search over the lanes and the corners of obstacles. A distance that was
 /// asked for before takes nanoseconds. Memory: up to 128 MiB for the distances between 4,096 places, and a budget for searches.
 ///
-/// On a large map without one-way lanes, an estimate searches only the surroundings of a place. What it keeps of them takes
+/// On a large map without one-way lanes, an [estimate](Travel::estimate) searches only the surroundings of a place. What it keeps of them takes
 /// up to a quarter of that budget besides.
 pub struct MapTravel {
     map: SiteMap,
@@ -84,30 +84,6 @@ impl MapTravel {
             budget: bytes,
             ..MapTravel::new(self.map)
         }
-    }
-
-    /// A length that is close to the distance, and never shorter. It depends only on the map and the two places.
-    #[expect(dead_code, reason = "the trait does not call it yet")]
-    pub(crate) fn estimated(&mut self, from: Place, to: Place) -> Option<f64> {
-        let network = self.map.network();
-        let Some(hubs) = network.hubs.as_ref().filter(|_| from != to) else {
-            return self.distance(from, to);
-        };
-        let (from, to) = (self.map.point_of(from)?, self.map.point_of(to)?);
-        let estimates = self
-            .estimates
-            .get_or_insert_with(|| Estimates::new(network, self.budget / 4));
-        let length = estimates.length(network, hubs, from, to)?;
-        (length != NONE).then(|| metres(length))
-    }
-
-    /// About how long a processor takes for the first estimate of a place, for any estimate, and for a path.
-    #[expect(dead_code, reason = "the trait does not call it yet")]
-    pub(crate) fn work(&self) -> [Duration; 3] {
-        self.map
-            .network()
-            .work()
-            .map(|nanos| Duration::from_nanos(nanos as u64))
     }
 
     fn number(&mut self, place: Place) -> Option<usize> {
@@ -216,6 +192,29 @@ impl Travel for MapTravel {
     fn distance(&mut self, from: Place, to: Place) -> Option<f64> {
         let metres = self.cache.get(from, to).or_else(|| self.measure(from, to))?;
         (metres < f64::INFINITY).then_some(metres)
+    }
+
+    #[inline]
+    fn estimate(&mut self, from: Place, to: Place) -> Option<f64> {
+        let network = self.map.network();
+        let Some(hubs) = network.hubs.as_ref().filter(|_| from != to) else {
+            return self.distance(from, to);
+        };
+        let (from, to) = (self.map.point_of(from)?, self.map.point_of(to)?);
+        let estimates = self
+            .estimates
+            .get_or_insert_with(|| Estimates::new(network, self.budget / 4));
+        let length = estimates.length(network, hubs, from, to);
+        (length != NONE).then(|| metres(length))
+    }
+
+    fn costs(&self) -> Costs {
+        let [place, pair, path] = self
+            .map
+            .network()
+            .work()
+            .map(|nanos| Duration::from_nanos(nanos as u64));
+        Costs::new(place, pair, path)
     }
 
     fn check(&self, place: Place) -> Result<(), PlaceError> {

@@ -122,10 +122,15 @@ impl Bidder {
         &mut self,
         keep: usize,
         now: Time,
-        (lots, standings): (&Lots, &Standings), travel: &mut T, is_spent: impl Fn(&T) -> bool) -> bool {
- if keep == self.limit.max(self.choices.len()) && self.untold.is_none() { return false; }
- let told = self.choices.clone();
- let before = self.untold.take().unwrap_or_else(|| told.clone());
+        (lots, standings): (&Lots, &Standings),
+        travel: &mut T,
+        is_spent: impl Fn(&T) -> bool,
+    ) -> bool {
+        if keep == self.limit.max(self.choices.len()) && self.untold.is_none() {
+            return false;
+        }
+        let told = self.choices.clone();
+        let before = self.untold.take().unwrap_or_else(|| told.clone());
         self.choices.truncate(keep);
         let mut sweep = standings.sweep(lots);
         for choice in &self.choices {
@@ -144,7 +149,11 @@ impl Bidder {
             if is_spent(travel) && self.choices.len() < self.limit {
                 let chosen = core::mem::replace(&mut self.choices, told);
                 // Later levels are left only if all choices so far are the former ones.
-                self.untold = Some(if self.levels.len() > chosen.len() + 1 { before } else { chosen });
+                self.untold = Some(if self.levels.len() > chosen.len() + 1 {
+                    before
+                } else {
+                    chosen
+                });
                 return false;
             }
         }

@@ -262,7 +262,12 @@ impl Consensus {
 
     /// Thinks, but stops between two choices once `is_spent`. The bundle stays as it was then, and the next call goes on
     /// with the prices that are known.
-    pub(crate) fn think_until<T: Travel + ?Sized>(&mut self, now: Time, travel: &mut T, is_spent: impl Fn(&T) -> bool) -> bool {
+    pub(crate) fn think_until<T: Travel + ?Sized>(
+        &mut self,
+        now: Time,
+        travel: &mut T,
+        is_spent: impl Fn(&T) -> bool,
+    ) -> bool {
         let first = self.standings.refresh();
         let all = core::mem::take(&mut self.stirred) || self.is_interrupted();
         let changed = match (&mut self.own, first) {
@@ -274,7 +279,11 @@ impl Consensus {
             _ => false,
         };
         // The former choices may still name closed lots.
- if !self.is_interrupted() { for slot in core::mem::take(&mut self.closed) { self.lots.tidy(slot); } }
+        if !self.is_interrupted() {
+            for slot in core::mem::take(&mut self.closed) {
+                self.lots.tidy(slot);
+            }
+        }
         changed
     }
 

@@ -120,7 +120,9 @@ impl Extending {
     pub(super) fn step(&mut self, plan: &mut Replanner, travel: &mut HeldUp<'_>) -> Option<Extension> {
         if let Some(mut class) = self.class.take() {
             let goes_on = match class.detours {
-                None => self.share_out(&mut class, plan, travel) || self.begin_detours(&mut class, plan, travel),
+                None => {
+                    self.share_out(&mut class, plan, travel) || self.begin_detours(&mut class, plan, travel)
+                }
                 Some(_) => self.take_on_the_way(&mut class, plan, travel),
             };
             if goes_on {
@@ -143,7 +145,11 @@ impl Extending {
         let (fillings, backlog) = (&mut self.fillings, &self.backlog);
         self.open
             .retain(|seat| plan.has_room(*seat, &mut fillings[*seat], entries[0].class, backlog));
-        let from = self.open.iter().map(|seat| fillings[*seat].free()).reduce(f64::min);
+        let from = self
+            .open
+            .iter()
+            .map(|seat| fillings[*seat].free())
+            .reduce(f64::min);
         if from.is_none() && self.has_rest {
             return self.note_homeless(entries.iter().map(|entry| &**entry), plan);
         }
@@ -173,12 +179,18 @@ impl Extending {
             let suits = |entry: &Entry| {
                 is_able(&own.robot, &entry.one) && !filling.declined.contains(&entry.one.task.id())
             };
-            let best = |(_, end)| class.candidates.best(end, &own.schedule, &self.stations, suits, travel);
+            let best = |(_, end)| {
+                class
+                    .candidates
+                    .best(end, &own.schedule, &self.stations, suits, travel)
+            };
             let choice = filling.prefix.and_then(best);
             // Robots at one depot all want the same task. If each chose again after each take, the work would grow
             // with the square of the fleet. So one that has lost often goes first.
             let can_wait = class.misses[seat] < MISSES;
-            class.choices.extend(choice.map(|choice| Reverse((can_wait, choice, seat))));
+            class
+                .choices
+                .extend(choice.map(|choice| Reverse((can_wait, choice, seat))));
             return true;
         }
         let Some(Reverse((_, choice, seat))) = class.choices.pop() else {
@@ -197,7 +209,14 @@ impl Extending {
         true
     }
 
-    fn give(&mut self, seat: usize, task: usize, class: &mut Sharing, plan: &mut Replanner, travel: &mut HeldUp<'_>) {
+    fn give(
+        &mut self,
+        seat: usize,
+        task: usize,
+        class: &mut Sharing,
+        plan: &mut Replanner,
+        travel: &mut HeldUp<'_>,
+    ) {
         let entry = &class.candidates.entries[task];
         travel.charge(super::PLACING);
         if plan.append(seat, entry, &mut self.fillings[seat], travel) {
@@ -222,7 +241,12 @@ impl Extending {
 
     /// Looks at one leg, or puts one task between those of a full route, where the detour is short and nothing holds
     /// robots up. Returns `false` if nothing is left to do.
-    fn take_on_the_way(&mut self, class: &mut Sharing, plan: &mut Replanner, travel: &mut HeldUp<'_>) -> bool {
+    fn take_on_the_way(
+        &mut self,
+        class: &mut Sharing,
+        plan: &mut Replanner,
+        travel: &mut HeldUp<'_>,
+    ) -> bool {
         let Some(detours) = &mut class.detours else {
             return false;
         };
@@ -232,8 +256,13 @@ impl Extending {
         let Some((number, task)) = detours.found.pop_front() else {
             return false;
         };
-        let (seat, filling, entry) = (&plan.seats[number], &self.fillings[number], &class.candidates.entries[task]);
-        let has_room = filling.is_full && filling.lacks_charge.is_none() && seat.schedule.not_begun() < seat.room;
+        let (seat, filling, entry) = (
+            &plan.seats[number],
+            &self.fillings[number],
+            &class.candidates.entries[task],
+        );
+        let has_room =
+            filling.is_full && filling.lacks_charge.is_none() && seat.schedule.not_begun() < seat.room;
         if has_room
             && !class.candidates.is_taken(task)
             && entry.held_up + self.stations.overbooked(&entry.one.task, filling.free()) == 0.0
@@ -248,12 +277,15 @@ impl Extending {
     fn note_homeless<'a>(&mut self, left: impl Iterator<Item = &'a Entry>, plan: &Replanner) {
         let fillings = &self.fillings;
         // A robot with nothing to do would try the same few tasks in each revision, unless these get out of its way.
-        let is_idle = |seat: &usize| plan.seats[*seat].schedule.is_empty() && fillings[*seat].lacks_charge.is_none();
+        let is_idle =
+            |seat: &usize| plan.seats[*seat].schedule.is_empty() && fillings[*seat].lacks_charge.is_none();
         let idle = self.open.iter().copied().filter(is_idle);
         let declined: SortedSet<&TaskId> = idle.flat_map(|seat| &fillings[seat].declined).collect();
-        let homeless =
-            left.filter(|entry| declined.contains(&entry.one.task.id()) || !plan.waits_for_room(entry, fillings));
-        self.extension.homeless.extend(homeless.map(|entry| entry.one.clone()));
+        let homeless = left
+            .filter(|entry| declined.contains(&entry.one.task.id()) || !plan.waits_for_room(entry, fillings));
+        self.extension
+            .homeless
+            .extend(homeless.map(|entry| entry.one.clone()));
     }
 
     fn finish(&mut self, plan: &mut Replanner) -> Extension {

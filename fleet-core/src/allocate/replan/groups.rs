@@ -94,7 +94,12 @@ impl GroupSearch {
 
 impl Replanner {
     /// Returns the search of the group around the robot `middle`.
-    pub(crate) fn group_search<T: Travel + ?Sized>(&self, middle: RobotId, effort: Effort, travel: &mut T) -> GroupSearch {
+    pub(crate) fn group_search<T: Travel + ?Sized>(
+        &self,
+        middle: RobotId,
+        effort: Effort,
+        travel: &mut T,
+    ) -> GroupSearch {
         let mut search = GroupSearch {
             group: Vec::new(),
             searched: alloc::vec![middle],
@@ -105,13 +110,17 @@ impl Replanner {
         if let Some(middle) = self.places.get(&middle) {
             let group = self.group_around(*middle, travel);
             let planned = group.iter().map(|robot| self.seats[*robot].schedule.not_begun());
-            search.rounds = effort.rounds_for(planned.sum::<usize>() + self.waiting.len().min(self.settings.group));
+            search.rounds =
+                effort.rounds_for(planned.sum::<usize>() + self.waiting.len().min(self.settings.group));
             // Robots at the edge of the group have neighbours outside it, and get another turn.
             let inner = match group.len() < self.seats.len() {
                 true => (group.len() * 3 / 4).max(1),
                 false => group.len(),
             };
-            search.searched = group[..inner].iter().map(|robot| self.seats[*robot].robot.id()).collect();
+            search.searched = group[..inner]
+                .iter()
+                .map(|robot| self.seats[*robot].robot.id())
+                .collect();
             search.group = group;
         }
         search
@@ -133,7 +142,7 @@ impl Replanner {
                     .max(if whole { 0.0 } else { own as f64 / most as f64 })
             };
             let (better, _) = self.with_cluster(&group, |cluster| cluster.improve(&mut spent, travel));
- self.take_over(&group, better);
+            self.take_over(&group, better);
             rounds = rounds.max(before + 1);
         }
     }

@@ -62,23 +62,27 @@ impl Candidates {
             prices.map(|(entry, one)| (of_class * entry.seconds / 2.0 - one.gain, one.delay + one.risk));
         let prices: Vec<(f64, f64)> = prices.collect();
         Candidates {
- places: Nearest::new(entries.iter().map(|entry| point(entry.first()))),
+            places: Nearest::new(entries.iter().map(|entry| point(entry.first()))),
             least: prices
                 .iter()
                 .map(|(price, _)| *price)
                 .fold(f64::INFINITY, f64::min),
             prices,
             second: second.max(of_class) + backlog.objective.makespan / backlog.robots,
- backlog, entries,
+            backlog,
+            entries,
         }
     }
 
     /// Adds what each task is [in demand](demand) for, if routes end at `ends`. Returns the work that this took.
     pub(super) fn add_demand(&mut self, ends: &[Place]) -> Duration {
- let (demand, work) = demand::prices(&self.entries, ends);
+        let (demand, work) = demand::prices(&self.entries, ends);
         let metre = self.backlog.objective.travel + self.second / self.backlog.speed;
-        for ((price, _), metres) in self.prices.iter_mut().zip(demand) { *price += metre * metres; self.least = self.least.min(*price); }
- work
+        for ((price, _), metres) in self.prices.iter_mut().zip(demand) {
+            *price += metre * metres;
+            self.least = self.least.min(*price);
+        }
+        work
     }
 
     pub(super) fn is_taken(&self, task: usize) -> bool {
@@ -115,7 +119,7 @@ impl Candidates {
                 break;
             }
             travel.charge(GLANCE);
- let (own, delay) = self.prices[task];
+            let (own, delay) = self.prices[task];
             if (scale * along + own, task) >= best
                 || (scale * from.distance(to) + own, task) >= best
                 || !suits(&self.entries[task])
@@ -174,7 +178,7 @@ impl Candidates {
                 break;
             }
             let (task, entry) = (task as usize, &self.entries[task as usize]);
- travel.charge(GLANCE);
+            travel.charge(GLANCE);
             let may_be_less = straight(from, entry.first()) + straight(entry.last(), to) < most;
             if may_be_less
                 && !self.is_taken(task)

@@ -42,7 +42,12 @@ impl Detours {
     }
 
     /// Looks at the next leg. Returns `false` if there is none.
-    pub(super) fn look(&mut self, plan: &Replanner, candidates: &Candidates, travel: &mut HeldUp<'_>) -> bool {
+    pub(super) fn look(
+        &mut self,
+        plan: &Replanner,
+        candidates: &Candidates,
+        travel: &mut HeldUp<'_>,
+    ) -> bool {
         let Some(leg) = self.legs.pop_front() else {
             return false;
         };

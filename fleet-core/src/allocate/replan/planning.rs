@@ -178,7 +178,8 @@ impl Planning {
                 is_done
             }
             Stage::Refill(extending) => {
-                let is_needed = extending.is_some() || self.plan.seats.iter().any(|seat| seat.schedule.is_empty());
+                let is_needed =
+                    extending.is_some() || self.plan.seats.iter().any(|seat| seat.schedule.is_empty());
                 !is_needed || self.extend(extending, travel).is_some()
             }
         }

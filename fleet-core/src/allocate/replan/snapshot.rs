@@ -129,7 +129,10 @@ impl Building {
 impl Snapshot {
     /// Takes these first tasks of routes out, as work that their robots do before. Each ends at a place and a time.
     pub(crate) fn fix_first(&mut self, firsts: &SortedMap<TaskId, (RobotId, Place, UtcTime)>) {
-        let ends: SortedMap<RobotId, _> = firsts.values().map(|(robot, place, at)| (*robot, (*place, *at))).collect();
+        let ends: SortedMap<RobotId, _> = firsts
+            .values()
+            .map(|(robot, place, at)| (*robot, (*place, *at)))
+            .collect();
         for one in &mut self.robots {
             if let Some(end) = ends.get(&one.robot.id()) {
                 (one.free, one.room) = (*end, one.room.saturating_sub(1));
@@ -153,7 +156,8 @@ impl Replanner {
         self.set_room(id, one.room);
         if let Some(seat) = self.seat(id) {
             seat.schedule.set_docks(&one.docks);
-            seat.schedule.set_slowness(one.slowness.map_or(1.0, |factor| factor.0));
+            seat.schedule
+                .set_slowness(one.slowness.map_or(1.0, |factor| factor.0));
         }
     }
 

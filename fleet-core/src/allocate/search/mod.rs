@@ -331,7 +331,9 @@ impl<'a> Search<'a> {
     /// Takes the rounds until the next look at the budget, of which this `part` is spent.
     fn go_on(&mut self, run: &mut Run, part: f64) {
         let (before, begun) = *run.first.get_or_insert((self.rounds, part));
-        let temperature = run.heat.at(part, whole_budget(self.rounds - before, part - begun));
+        let temperature = run
+            .heat
+            .at(part, whole_budget(self.rounds - before, part - begun));
         let mut whole = 0;
         for _ in 0..ROUNDS {
             self.round(temperature);

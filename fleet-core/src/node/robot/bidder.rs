@@ -72,7 +72,8 @@ impl Bidder {
     pub(super) fn forget_before(&mut self, from: NodeId, first_open: u32) {
         self.lots
             .retain(|(node, lot), _| *node != from || *lot >= first_open);
- self.unpriced.retain(|(node, lot), _| *node != from || *lot >= first_open);
+        self.unpriced
+            .retain(|(node, lot), _| *node != from || *lot >= first_open);
     }
 
     /// Answers to all lots that the robot has the abilities for. On the others the coordinator needs no answer: it
@@ -103,14 +104,22 @@ impl Bidder {
     }
 
     pub(super) fn next_timeout(&self) -> Time {
-        if self.unpriced.is_empty() { Time::NEVER } else { self.due }
+        if self.unpriced.is_empty() {
+            Time::NEVER
+        } else {
+            self.due
+        }
     }
 
     /// Answers as many lots of `from` as fit into this call.
     fn price_lots(&mut self, from: NodeId, work: &mut Work, service: &Service, cx: &mut Context<'_>) {
         let mut numbers = Vec::new();
         while numbers.is_empty() || !cx.travel.is_spent() {
-            let next = self.unpriced.range((from, 0)..=(from, u32::MAX)).next().map(|(key, _)| *key);
+            let next = self
+                .unpriced
+                .range((from, 0)..=(from, u32::MAX))
+                .next()
+                .map(|(key, _)| *key);
             let Some(lot) = next.and_then(|key| self.unpriced.remove(&key)) else {
                 break;
             };
@@ -120,7 +129,11 @@ impl Bidder {
             cx.travel.charge(BID);
             self.learn(from, lot, work, cx);
         }
-        self.due = if self.unpriced.is_empty() { Time::ZERO } else { cx.now.time + AT_ONCE };
+        self.due = if self.unpriced.is_empty() {
+            Time::ZERO
+        } else {
+            cx.now.time + AT_ONCE
+        };
         let bids = self.answers(from, &numbers, work, service, cx);
         send_bids(from, bids, cx);
     }

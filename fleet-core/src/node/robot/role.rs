@@ -203,7 +203,11 @@ impl RobotRole {
 
     pub(crate) fn next_timeout(&self, config: &Config) -> Time {
         let due = self.heartbeats.due().min(self.work.commitments().due());
-        self.work.tasks().next_expiry(config).min(due).min(self.bidder.next_timeout())
+        self.work
+            .tasks()
+            .next_expiry(config)
+            .min(due)
+            .min(self.bidder.next_timeout())
     }
 
     fn steer_and_claim(&mut self, cx: &mut Context<'_>) {

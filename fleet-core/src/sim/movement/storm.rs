@@ -265,19 +265,21 @@ impl FloorStorm {
         for name in traits.chain(planner).chain(stalls) {
             watch.coverage.count(name, 1);
         }
-        let (broken, over) =
-            match Sim::new(self.storm.setup()).and_then(|sim| sim.with_drawn_cores(self.storm.seed).with_movement(self.rules.clone())) {
-                Ok(mut sim) => {
-                    let broken = self.go(&mut sim, &mut watch).err();
-                    let covered = watch
-                        .energy
-                        .coverage(&sim)
-                        .chain(sim.succession.covered.iter().copied());
-                    covered.for_each(|name| watch.coverage.count(name, 1));
-                    (broken, sim.now())
-                }
-                Err(error) => (Some(("setup", error.to_string())), Time::ZERO),
-            };
+        let (broken, over) = match Sim::new(self.storm.setup()).and_then(|sim| {
+            sim.with_drawn_cores(self.storm.seed)
+                .with_movement(self.rules.clone())
+        }) {
+            Ok(mut sim) => {
+                let broken = self.go(&mut sim, &mut watch).err();
+                let covered = watch
+                    .energy
+                    .coverage(&sim)
+                    .chain(sim.succession.covered.iter().copied());
+                covered.for_each(|name| watch.coverage.count(name, 1));
+                (broken, sim.now())
+            }
+            Err(error) => (Some(("setup", error.to_string())), Time::ZERO),
+        };
         let Watch {
             checks, mut coverage, ..
         } = watch;

@@ -91,7 +91,7 @@ impl Coordinator {
         let is_revised = self.revise_plan(cx);
         let facts = &self.facts;
         if is_revised {
- self.delivery.begin(self.horizon.plan(), facts, &self.market, cx);
+            self.delivery.begin(self.horizon.plan(), facts, &self.market, cx);
             self.shortlists.note_change();
         }
         let dispatch = self.delivery.step(&self.horizon, facts, &self.market, cx);

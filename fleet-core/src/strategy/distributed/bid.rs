@@ -219,8 +219,10 @@ impl Distributed {
             .set_limit(room.min(most.unwrap_or(cx.config.limits.bundle)));
         self.consensus.set_bound(robot.waits_for_team());
         self.consensus.think_until(now, &mut cx.travel, HeldUp::is_spent);
- if self.consensus.is_interrupted() { return self.agenda.think_by(now + AT_ONCE); }
- self.claim_what_is_settled(robot, cx);
+        if self.consensus.is_interrupted() {
+            return self.agenda.think_by(now + AT_ONCE);
+        }
+        self.claim_what_is_settled(robot, cx);
         let idle = room > 0 && self.bidding.claimed().is_empty() && self.consensus.choices().next().is_none();
         if room > 0 && robot.has_time_to_charge(cx.now.utc) && self.consensus.choices().next().is_none() {
             self.see_whether_it_starves(robot, cx);
@@ -266,7 +268,7 @@ impl Distributed {
                 if known.is_none() || urgency.is_some_and(|urgency| known != Some(urgency)) {
                     let standing = self.bidding.standing(&content, submitted, cx);
                     cx.travel.expect(content.stops()[0].place);
- let key = robot.new_key();
+                    let key = robot.new_key();
                     let job = robot.job(key, &content, &standing, cx);
                     self.consensus
                         .open(task, urgency.unwrap_or(standing.urgency), job);

@@ -199,6 +199,7 @@ impl Orchestrator<'_> {
             move |event, turn: &mut Turn<'_>| observers.on_event(event, turn),
             self.monitoring.counters().on_step(),
         );
+        let runner = runner.and_then(|runner| runner.spawn_worker(Planner::new(self.map)).map(|()| runner));
         let runner = runner.map_err(|error| format!("no thread could be started: {error}"))?;
         schedulers.start(runner.handle())?;
         let server = opening.open(session, self.identity(restored.boot), runner.handle())?;

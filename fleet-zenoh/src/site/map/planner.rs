@@ -1,6 +1,6 @@
 //! The ways that a node plans by.
 
-use fleet_core::travel::PlaceError;
+use fleet_core::travel::{Costs, PlaceError};
 use fleet_core::{Euclidean, Place, Point, Travel};
 use fleet_maps::{MapTravel, SiteMap};
 
@@ -50,6 +50,17 @@ impl Travel for Planner {
             || Euclidean.distance(from, to),
             |travel| travel.distance(from, to),
         )
+    }
+
+    fn estimate(&mut self, from: Place, to: Place) -> Option<f64> {
+        self.travel().map_or_else(
+            || Euclidean.distance(from, to),
+            |travel| travel.estimate(from, to),
+        )
+    }
+
+    fn costs(&self) -> Costs {
+        self.travel.as_ref().map(Travel::costs).unwrap_or_default()
     }
 
     fn check(&self, place: Place) -> Result<(), PlaceError> {

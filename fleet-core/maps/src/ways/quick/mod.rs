@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use fleet_core::resource::{Kind, Region, Resource};
-use fleet_core::travel::{Cell, Dynamics, GridMap, PlaceError};
+use fleet_core::travel::{Cell, Costs, Dynamics, GridMap, PlaceError};
 use fleet_core::{Place, Point, Travel};
 
 use self::drive::Inertia;
@@ -207,6 +207,15 @@ impl Travel for QuickWays {
     #[inline]
     fn distance(&mut self, from: Place, to: Place) -> Option<f64> {
         self.travel.distance(from, to)
+    }
+
+    #[inline]
+    fn estimate(&mut self, from: Place, to: Place) -> Option<f64> {
+        self.travel.estimate(from, to)
+    }
+
+    fn costs(&self) -> Costs {
+        self.travel.costs()
     }
 
     fn check(&self, place: Place) -> Result<(), PlaceError> {

@@ -57,14 +57,19 @@ impl Horizon {
         let mut named = SortedSet::new();
         auctioned.retain(|task| named.insert(*task));
         // The search of a draft may yet find places for them.
-        if self.search.is_draft() { auctioned.clear(); }
+        if self.search.is_draft() {
+            auctioned.clear();
+        }
         let has_backlog = work.len() > self.plan.tasks().count();
         self.plan.close(auctioned, !idle.is_empty(), has_backlog);
         let mut waits = false;
         for (robot, schedule) in timed.schedules() {
             let (tasks, puts_off) = self.next_tasks((timed, schedule), &idle, work, facts, cx);
-            let most = match self.search.is_draft() { true => self.of_draft(robot.id(), work, facts, cx), false => tasks };
- self.plan.commit(robot.id(), tasks.min(most));
+            let most = match self.search.is_draft() {
+                true => self.of_draft(robot.id(), work, facts, cx),
+                false => tasks,
+            };
+            self.plan.commit(robot.id(), tasks.min(most));
             waits |= puts_off;
         }
         waits
@@ -74,7 +79,9 @@ impl Horizon {
     /// work waits for the search, unless its next task is urgent.
     fn of_draft(&self, robot: RobotId, work: &Work<'_>, facts: &Facts, cx: &Context<'_>) -> usize {
         let route = self.plan.route(robot);
-        let held = route.iter().take_while(|task| work.held.get(task) == Some(&robot));
+        let held = route
+            .iter()
+            .take_while(|task| work.held.get(task) == Some(&robot));
         let is_free = |member: &Member| member.holds.iter().all(|task| work.held.contains_key(task));
         let first = route.first().and_then(|task| facts.record(*task));
         let is_due = first.is_some_and(|record| {
@@ -85,12 +92,18 @@ impl Horizon {
     }
 
     /// Returns the first task of each route if it is committed, with its robot, and where and when it ends.
-    pub(super) fn first_tasks(&self, timed: &Replanner, facts: &Facts) -> SortedMap<TaskId, (RobotId, Place, UtcTime)> {
+    pub(super) fn first_tasks(
+        &self,
+        timed: &Replanner,
+        facts: &Facts,
+    ) -> SortedMap<TaskId, (RobotId, Place, UtcTime)> {
         let firsts = timed.schedules().filter_map(|(robot, schedule)| {
             let visit = schedule.visits().find(|visit| visit.last)?;
             Some((timed.task(visit.key)?.id(), (robot.id(), visit.place, visit.end)))
         });
-        firsts.filter(|(task, _)| self.plan.is_due(*task) && !facts.is_bound(*task)).collect()
+        firsts
+            .filter(|(task, _)| self.plan.is_due(*task) && !facts.is_bound(*task))
+            .collect()
     }
 
     /// Returns how many of the first tasks of a schedule are committed, and whether a task is worth waiting with.

@@ -130,8 +130,10 @@ impl Horizon {
     /// A task is open. Returns `true` if the plan has called it back, and so knows already who is to have it.
     pub(super) fn see_open(&mut self, task: TaskId, facts: &Facts, cx: &Context<'_>) -> bool {
         let (holder, planned) = (self.held.remove(&task), self.plan.robot_of(task));
-        if let Some((revision, _)) = &mut self.revision { revision.held.remove(&task); }
- let is_called_back = holder.is_some() && planned.is_some() && holder != planned;
+        if let Some((revision, _)) = &mut self.revision {
+            revision.held.remove(&task);
+        }
+        let is_called_back = holder.is_some() && planned.is_some() && holder != planned;
         if !is_called_back {
             let is_urgent = |record: &TaskRecord| self.peers.standing(record, facts, cx).haste() > 0.0;
             let earliest = match facts.record(task).is_some_and(is_urgent) {
@@ -152,8 +154,10 @@ impl Horizon {
         facts: &Facts,
         cx: &Context<'_>,
     ) {
-        if let Some((revision, _)) = &mut self.revision { revision.missed.insert(task, Some((robot, has_begun))); }
- let was_known = self.knows_holder(task, robot);
+        if let Some((revision, _)) = &mut self.revision {
+            revision.missed.insert(task, Some((robot, has_begun)));
+        }
+        let was_known = self.knows_holder(task, robot);
         match self.plan.robot_of(task) {
             Some(planned) if planned != robot && (has_begun || !was_known) => self.stir(planned, facts, cx),
             None if !has_begun && !was_known && facts.plans_for_all(cx.now.time) => {
@@ -165,8 +169,10 @@ impl Horizon {
 
     /// A task has ended, is paused, or went unsold.
     pub(super) fn see_gone(&mut self, task: TaskId, facts: &Facts, cx: &Context<'_>) {
-        if let Some((revision, _)) = &mut self.revision { revision.missed.insert(task, None); }
- self.held.remove(&task);
+        if let Some((revision, _)) = &mut self.revision {
+            revision.missed.insert(task, None);
+        }
+        self.held.remove(&task);
         if let Some(robot) = self.plan.remove(task) {
             self.stir(robot, facts, cx);
         }
@@ -197,7 +203,8 @@ impl Horizon {
 
     /// Whether the plan has seen this task, and has it wait.
     pub(super) fn keeps_waiting(&self, task: TaskId, facts: &Facts, now: Time, config: &Config) -> bool {
-        let is_about_to_plan = self.revision.is_some() || self.due.is_some_and(|due| due <= now + config.gather);
+        let is_about_to_plan =
+            self.revision.is_some() || self.due.is_some_and(|due| due <= now + config.gather);
         !is_about_to_plan && !self.search.is_draft() && !self.plan.is_due(task) && facts.plans_for_all(now)
     }
 
@@ -237,7 +244,11 @@ impl Horizon {
             self.search.stop();
             return true;
         }
-        if self.revision.take_if(|(_, running)| running.is_lost(now)).is_some() {
+        if self
+            .revision
+            .take_if(|(_, running)| running.is_lost(now))
+            .is_some()
+        {
             self.revise_by(now);
         }
         let mut work = None;
@@ -249,7 +260,11 @@ impl Horizon {
             // News during the revision will be due as if it had ended now, and had been as large as the last one.
             (self.revised, self.backoff_until) = (now, now + self.backoff_until.since(self.revised));
             self.revision = Some(self.begin(work.insert(Work::of(facts, market, cx)), facts, market, cx));
-        } else if !self.revision.as_ref().is_some_and(|(_, running)| running.is_here()) {
+        } else if !self
+            .revision
+            .as_ref()
+            .is_some_and(|(_, running)| running.is_here())
+        {
             if self.search.advance(cx) {
                 self.revise_by(self.revised + PAUSE);
             }
@@ -274,9 +289,23 @@ impl Horizon {
     }
 
     /// Takes over the result of a revision, and decides when the next one is.
-    fn end(&mut self, revision: Revision, planning: &Planning, work: &Work<'_>, facts: &Facts, cx: &mut Context<'_>) {
+    fn end(
+        &mut self,
+        revision: Revision,
+        planning: &Planning,
+        work: &Work<'_>,
+        facts: &Facts,
+        cx: &mut Context<'_>,
+    ) {
         let now = cx.now.time;
-        let (Rest { size, has_more, waits }, missed) = self.finish(revision, planning, work, facts, cx);
+        let (
+            Rest {
+                size,
+                has_more,
+                waits,
+            },
+            missed,
+        ) = self.finish(revision, planning, work, facts, cx);
         let (reply, searches_on) = (self.search.awaits_reply(now), self.search.has_next_step(now));
         let further = size.saturating_sub(revise::GROUP.0) / TASKS_PER_PAUSE;
         let pause = match self.search.is_draft() && searches_on {
@@ -291,7 +320,10 @@ impl Horizon {
         let releases = work.open.iter().filter_map(|record| record.task.release());
         let release = releases.filter(|release| *release > cx.now.utc).min();
         let release = release.map(|release| self.backoff_until.max(now + release.since(cx.now.utc)));
-        self.due = [news, reply, again, looks_again, release].into_iter().flatten().min();
+        self.due = [news, reply, again, looks_again, release]
+            .into_iter()
+            .flatten()
+            .min();
         for (task, news) in missed {
             match news {
                 Some((robot, has_begun)) => self.see_owner(task, robot, has_begun, facts, cx),

@@ -27,7 +27,8 @@ impl Horizon {
         market: &Market,
         cx: &mut Context<'_>,
     ) -> (Snapshot, Backlog) {
-        cx.travel.charge(LOOK * (4 * work.len() + 10 * work.robots.len()) as u32);
+        cx.travel
+            .charge(LOOK * (4 * work.len() + 10 * work.robots.len()) as u32);
         let depth = DEPTH.min(cx.config.limits.plan);
         self.search.stir(self.limits.tidy(facts, cx.now.time));
         self.peers.regroup(work, facts, cx);

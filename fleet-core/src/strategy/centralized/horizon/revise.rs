@@ -62,7 +62,12 @@ impl Horizon {
         let revision = Revision {
             snapshot: Snapshot {
                 robots: snapshot.robots.clone(),
-                tasks: snapshot.tasks.iter().filter(|one| one.holder.is_some()).cloned().collect(),
+                tasks: snapshot
+                    .tasks
+                    .iter()
+                    .filter(|one| one.holder.is_some())
+                    .cloned()
+                    .collect(),
                 routes: Vec::new(),
                 ..snapshot
             },
@@ -72,7 +77,11 @@ impl Horizon {
             held: work.held.clone(),
             missed: Missed::new(),
         };
-        let planning = Planning::new(snapshot, Some(backlog), StandIns::of(cx.travel.holdups().cloned()));
+        let planning = Planning::new(
+            snapshot,
+            Some(backlog),
+            StandIns::of(cx.travel.holdups().cloned()),
+        );
         (Box::new(revision), Running::new(Box::new(planning), cx.now.time))
     }
 

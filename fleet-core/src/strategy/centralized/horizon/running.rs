@@ -40,10 +40,12 @@ impl Running {
     /// Does the next slice if that is due. Returns the result after the last one, and else what is still running.
     pub(super) fn advance(self, cx: &mut Context<'_>) -> Result<Box<Planning>, Self> {
         match self {
-            Running::Here(mut planning, due) if due <= cx.now.time => match planning.advance(&mut cx.travel) {
-                true => Ok(planning),
-                false => Err(Running::Here(planning, cx.now.time + AT_ONCE)),
-            },
+            Running::Here(mut planning, due) if due <= cx.now.time => {
+                match planning.advance(&mut cx.travel) {
+                    true => Ok(planning),
+                    false => Err(Running::Here(planning, cx.now.time + AT_ONCE)),
+                }
+            }
             waiting => Err(waiting),
         }
     }

@@ -59,8 +59,8 @@ impl Scheduler {
             .filter(|one| !one.bound)
             .map(|one| one.task.id());
         let mut pending = Pending {
- running: None,
- tasks: snapshot.tasks.len() + snapshot.robots.len(),
+            running: None,
+            tasks: snapshot.tasks.len() + snapshot.robots.len(),
             deadline: cx.now.time + self.patience.unwrap_or_default(),
             unsearched: unsearched.clone(),
             movable: alone.map(|task| (task, robots.get(&task).copied())).collect(),
@@ -86,7 +86,11 @@ impl Scheduler {
                 self.reply = Some(PlanReply {
                     number: self.number,
                     routes: planning.plan.routes(),
-                    unsearched: pending.unsearched.difference(&planning.searched).copied().collect(),
+                    unsearched: pending
+                        .unsearched
+                        .difference(&planning.searched)
+                        .copied()
+                        .collect(),
                 });
                 true
             }
@@ -106,7 +110,8 @@ impl Scheduler {
 
     /// Whether the reply may still come.
     pub(super) fn is_busy_with(&self, pending: &Pending, now: Time) -> bool {
-        pending.running.is_some() || (self.patience.is_some() && self.reply.is_none() && now < pending.deadline)
+        pending.running.is_some()
+            || (self.patience.is_some() && self.reply.is_none() && now < pending.deadline)
     }
 
     /// Ends a request: takes the reply into `routes`, or gives up on the scheduler. Returns the robots that have yet to

@@ -142,7 +142,12 @@ impl Search {
     }
 
     /// Chooses the next group of `plan`, into which this many tasks have come, with this many rounds for every 20.
-    pub(super) fn next(&mut self, plan: &Replanner, (new, rounds): (usize, u64), cx: &mut Context<'_>) -> Next {
+    pub(super) fn next(
+        &mut self,
+        plan: &Replanner,
+        (new, rounds): (usize, u64),
+        cx: &mut Context<'_>,
+    ) -> Next {
         let Some(middle) = self.draft.first().or(self.unsearched.first()).copied() else {
             return Next::Nothing;
         };

@@ -29,8 +29,8 @@ pub(super) struct Work<'a> {
 impl<'a> Work<'a> {
     /// O(tasks log tasks).
     pub(super) fn of(facts: &'a Facts, market: &Market, cx: &mut Context<'_>) -> Self {
- let now = cx.now.time;
- cx.travel.charge(LOOK * facts.tasks.len() as u32);
+        let now = cx.now.time;
+        cx.travel.charge(LOOK * facts.tasks.len() as u32);
         let (claimed, for_all) = (facts.claimed(), facts.plans_for_all(now));
         let robots = facts
             .working()

@@ -1,0 +1,38 @@
+//! The longest time for which a simulated node has computed, and so has answered nobody.
+
+use fleet_core::sim::Sim;
+use serde::Serialize;
+
+use crate::report::Fact;
+use crate::scenario::Scenario;
+
+#[derive(Serialize)]
+pub(super) struct LongestPause {
+    node: String,
+    /// In simulated seconds.
+    seconds: f64,
+}
+
+impl LongestPause {
+    /// `None` if computing is free.
+    pub(super) fn of(sim: &Sim, scenario: &Scenario) -> Option<Self> {
+        let (node, pause) = sim.longest_pause()?;
+        let robots = scenario
+            .robots
+            .iter()
+            .map(|named| (named.robot.id().node(), named.name.clone()));
+        let mut nodes = robots.chain(scenario.deployment.server_names("coordinator"));
+        Some(LongestPause {
+            node: nodes.find(|(id, _)| *id == node)?.1,
+            seconds: pause.as_secs_f64(),
+        })
+    }
+
+    pub(super) fn fact(&self) -> Fact {
+        let millis = self.seconds * 1e3;
+        Fact::new(
+            "longest pause of a node",
+            format_args!("{millis:.1} ms, of {}", self.node),
+        )
+    }
+}
