@@ -8,6 +8,7 @@ mod canaries;
 mod change;
 mod clocks;
 mod common;
+mod computing;
 mod consensus;
 mod consensus_model;
 mod domain;

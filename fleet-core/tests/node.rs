@@ -17,7 +17,7 @@ mod distributed;
 mod drops;
 mod failures;
 pub(crate) mod features;
-mod fleet;
+pub(crate) mod fleet;
 mod halts;
 mod health;
 mod hearing;

@@ -5,6 +5,7 @@ mod falls;
 mod misses;
 mod new_plans;
 mod new_resources;
+mod planning;
 mod poses;
 mod rig;
 mod safety;

@@ -8,9 +8,9 @@ use std::time::Duration;
 
 use fleet_core::drive::{Driver, NodeAccess};
 use fleet_core::journal::{FileStorage, Journal, MemoryStorage};
-use fleet_core::travel::Euclidean;
+use fleet_core::travel::{Costs, Euclidean, PlaceError};
 use fleet_core::{Config, Event, Node, NodeId, Place, Report, Robot, RobotId, RobotSpec};
-use fleet_core::{Stop, Task, TaskId, TaskSpec};
+use fleet_core::{Point, Stop, Task, TaskId, TaskSpec, Travel};
 use fleet_zenoh::{
     AskError, FleetId, PostError, Runner, Seat, StopError, Turn, ZenohSettings, ZenohTransport, monotonic,
 };
@@ -270,4 +270,45 @@ fn an_urgent_question_passes_a_full_queue_of_commands() {
     let before_it = handle.ask_first(move |_| *done.lock().unwrap());
     go.send(()).unwrap();
     assert_eq!(before_it.wait(LONG), Ok(0));
+}
+
+/// Straight lines that claim to be slow, and note the threads that ask for them.
+#[derive(Clone, Default)]
+struct Asked(Arc<Mutex<BTreeMap<String, u32>>>);
+
+impl Travel for Asked {
+    fn distance(&mut self, from: Place, to: Place) -> Option<f64> {
+        let name = std::thread::current().name().unwrap_or_default().to_owned();
+        *self.0.lock().unwrap().entry(name).or_default() += 1;
+        Euclidean.distance(from, to)
+    }
+
+    fn check(&self, place: Place) -> Result<(), PlaceError> {
+        Euclidean.check(place)
+    }
+
+    fn path(&mut self, from: Place, to: Place) -> Option<Vec<Point>> {
+        Euclidean.path(from, to)
+    }
+
+    fn costs(&self) -> Costs {
+        Costs::new(Duration::from_millis(5), Duration::ZERO, Duration::ZERO)
+    }
+}
+
+#[test]
+fn a_worker_does_the_long_computations_of_a_node() {
+    let ((session, _), map) = (listening(&[]), Asked::default());
+    let robot = Robot::new(RobotSpec::new(RobotId::from_u128(100), Place::at(0.0, 0.0))).unwrap();
+    let transport = ZenohTransport::join(&session, Seat::robot(new_fleet(), robot.id())).unwrap();
+    let driver = Driver::new(Node::robot(config(), robot, 1).unwrap(), transport);
+    let done = Arc::new(Mutex::new(BTreeMap::new()));
+    let noted = done.clone();
+    let act = move |event, turn: &mut Turn<'_>| body(event, turn, &noted);
+    let runner = Runner::spawn(driver, map.clone(), monotonic(), act).unwrap();
+    runner.spawn_worker(map.clone()).unwrap();
+    let submit = |turn: &mut Turn<'_>| (1..=30).try_for_each(|k| turn.submit(task(k)));
+    runner.handle().ask(submit).wait(LONG).unwrap().unwrap();
+    until("all tasks are done", || done.lock().unwrap().len() == 30);
+    assert!(map.0.lock().unwrap().contains_key("fleet-jobs"));
 }

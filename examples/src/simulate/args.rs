@@ -38,7 +38,7 @@ Exit codes:
   130  interrupted (Ctrl-C or a request to end): tables or JSON as far as it came, no report";
 
 /// The options that a run in lockstep would ignore.
-const NOT_IN_LOCKSTEP: [&str; 27] = [
+const NOT_IN_LOCKSTEP: [&str; 28] = [
     "at_release",
     "chargers",
     "scenario",
@@ -155,7 +155,7 @@ pub(crate) struct Args {
 
     /// How many times as long the nodes take to compute as a fast core does. At 0, computing is free [default: the
     /// scenario's, or 1].
-    #[arg(long, value_name = "FACTOR", value_parser = slow_cores, help_heading = "Network")]
+    #[arg(long, value_name = "FACTOR", value_parser = slow_cores, help_heading = "Problem")]
     pub(crate) slow_cores: Option<f64>,
 
     /// The size of the fleet, or several to sweep: 4,8,12 or 4..8 or 10..50:10 [default: the file's, else 20].

@@ -1,0 +1,155 @@
+//! A coordinator's long computations, in slices and on another thread.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use fleet_core::node::Replay;
+use fleet_core::{
+    Config, Driver, Euclidean, Event, MemoryNetwork, MemoryTransport, Node, NodeId, Robot, RobotId,
+    RobotSpec, Scheduling, TaskId, Time,
+};
+
+use super::{Costly, orders, place};
+
+const CHIEF: NodeId = NodeId::from_u128(100);
+const SEARCH: Duration = Duration::from_micros(500);
+
+struct Site {
+    now: Time,
+    chief: Driver<MemoryTransport>,
+    map: Costly,
+    robots: Vec<Driver<MemoryTransport>>,
+    /// The first robot that each task was awarded to.
+    awards: BTreeMap<TaskId, RobotId>,
+    /// The longest time that the map has searched in one step of the coordinator.
+    longest: Duration,
+}
+
+impl Site {
+    /// Twenty robots that stand still, and a coordinator that has just got 240 orders.
+    fn new() -> Self {
+        let network = MemoryNetwork::new();
+        let config = Config {
+            scheduling: Scheduling::PlanBased,
+            ..Config::new(CHIEF)
+        };
+        let robot = |k| {
+            let robot = Robot::new(RobotSpec::new(RobotId::from_u128(k), place(k))).unwrap();
+            let node = Node::robot(config.clone(), robot, 1).unwrap();
+            Driver::new(node, network.join(NodeId::from_u128(k)))
+        };
+        let chief = Node::recording_coordinator(config.clone(), CHIEF, 1).unwrap();
+        let mut site = Site {
+            now: Time::ZERO,
+            chief: Driver::new(chief, network.join(CHIEF)),
+            map: Costly::new(SEARCH),
+            robots: (1..=20).map(robot).collect(),
+            awards: BTreeMap::new(),
+            longest: Duration::ZERO,
+        };
+        site.run(Duration::from_secs(5), |_| {});
+        for task in orders(240) {
+            site.chief.turn(site.now, &mut site.map).submit(task).unwrap();
+        }
+        site
+    }
+
+    /// Steps all nodes whenever one asks for it, and calls `lend` after each step of the coordinator.
+    fn run(&mut self, span: Duration, mut lend: impl FnMut(&mut Self)) {
+        let end = self.now + span;
+        while self.now < end {
+            let before = self.map.spent.get();
+            self.chief.step(self.now, &mut self.map);
+            self.longest = self.longest.max(self.map.spent.get() - before);
+            lend(self);
+            while let Some(event) = self.chief.next_event() {
+                if let Event::Awarded(award) = event {
+                    self.awards.entry(award.task).or_insert(award.robot);
+                }
+            }
+            for robot in &mut self.robots {
+                robot.step(self.now, &mut Euclidean);
+                while robot.next_event().is_some() {}
+            }
+            let soon = self.now + Duration::from_millis(5);
+            self.now = self.chief.wake().map_or(soon, |wake| wake.clamp(self.now, soon));
+        }
+    }
+}
+
+/// Does each job of the coordinator on a map of its own. Returns how many there were.
+fn with_thread(site: &mut Site) -> usize {
+    let mut jobs = 0;
+    site.run(Duration::from_secs(2), |site| {
+        while let Some(mut job) = site.chief.node_mut().take_job() {
+            let job = std::thread::spawn(move || {
+                while !job.advance(&mut Euclidean) {}
+                job
+            });
+            site.chief
+                .node_mut()
+                .handle_job(site.now, job.join().unwrap(), &mut site.map);
+            jobs += 1;
+        }
+    });
+    jobs
+}
+
+#[test]
+fn slices_are_short_and_reach_the_same_plan_as_a_thread() {
+    let (mut sliced, mut threaded) = (Site::new(), Site::new());
+    sliced.run(Duration::from_secs(2), |_| {});
+    assert!(sliced.map.spent.get() > Duration::from_millis(200));
+    assert!(
+        sliced.longest <= Duration::from_millis(25),
+        "{:?}",
+        sliced.longest
+    );
+    assert!(
+        with_thread(&mut threaded) >= 2,
+        "the first revision and its search"
+    );
+    assert!(sliced.awards.len() >= 100, "{}", sliced.awards.len());
+    assert_eq!(sliced.awards, threaded.awards);
+}
+
+#[test]
+fn a_recording_replays_whoever_has_done_the_jobs() {
+    for has_thread in [false, true] {
+        let mut site = Site::new();
+        match has_thread {
+            true => _ = with_thread(&mut site),
+            false => site.run(Duration::from_secs(2), |_| {}),
+        }
+        let (recording, mut replay) = (site.chief.node_mut().take_recording().unwrap(), Replay::default());
+        let events = replay.play(&recording, &mut Costly::new(SEARCH)).unwrap();
+        assert!(
+            events
+                .iter()
+                .filter(|event| matches!(event, Event::Awarded(_)))
+                .count()
+                >= 100
+        );
+    }
+}
+
+#[test]
+fn a_job_that_is_never_given_back_is_begun_anew() {
+    let (mut site, mut lost) = (Site::new(), None);
+    site.run(Duration::from_secs(59), |site| {
+        lost = lost.take().or_else(|| site.chief.node_mut().take_job());
+    });
+    assert_eq!(site.awards.len(), 0);
+    site.run(Duration::from_secs(3), |_| {});
+    let awards = site.awards.clone();
+    assert!(awards.len() >= 100, "{}", awards.len());
+    let before = site.chief.node().clone();
+    site.chief
+        .node_mut()
+        .handle_job(site.now, lost.unwrap(), &mut Euclidean);
+    assert_eq!(
+        site.chief.node().poll_timeout(),
+        before.poll_timeout(),
+        "a late job is ignored"
+    );
+}
