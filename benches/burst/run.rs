@@ -35,7 +35,11 @@ pub(crate) fn fleet(travel: Box<dyn Travel>, places: &[Point], robots: usize, or
         (ORDERS_AT, task.expect("the fields are valid"))
     };
     let orders = Arrivals::Timed((1..=orders as u128).map(order).collect());
-    Sim::new(Setup::new(Config::new(LEADER), travel, robots, orders)).expect("the settings are valid")
+    let mut sim =
+        Sim::new(Setup::new(Config::new(LEADER), travel, robots, orders)).expect("the settings are valid");
+    // With free computing, the whole search would end before the first award has gone out.
+    sim.set_slowness(1.0).expect("it is in range");
+    sim
 }
 
 /// The time that the leader has spent in its calls since the orders came. Waiting for the network does not count.

@@ -5,6 +5,7 @@
 
 mod assignment;
 mod auction;
+mod cluster;
 pub mod consensus;
 pub mod custom;
 mod improve;
@@ -18,7 +19,7 @@ mod ways;
 
 pub use assignment::{Assignment, assignment};
 pub use auction::{Auction, Award, Rule};
-pub(crate) use improve::Cluster;
+pub(crate) use cluster::Cluster;
 pub use improve::improve;
 pub use problem::{Plan, Problem, Unserved};
 pub(crate) use replan::{

@@ -8,7 +8,8 @@ use serde::{Deserialize, Serialize};
 
 use super::Replanner;
 use super::seats::unable;
-use crate::allocate::improve::{Cluster, Improvement};
+use crate::allocate::cluster::Cluster;
+use crate::allocate::improve::Improvement;
 use crate::allocate::search::Budget;
 use crate::ids::RobotId;
 use crate::schedule::Schedule;
