@@ -13,7 +13,7 @@ impl Node {
     /// While it leads, the witness reports [`Event::PlanRequested`](crate::Event::PlanRequested).
     /// [Solve](crate::allocate::PlanRequest::solve) the request, and pass the reply to
     /// [`handle_plan`](Self::handle_plan). If no reply comes within `patience`, the witness searches by itself until you
-    /// call this again. Awards of a mostly new plan wait for the reply. Leases never do.
+    /// call this again. Of a mostly new plan, each robot gets only its first task before the reply. Leases never wait.
     pub fn use_scheduler(&mut self, patience: Option<Duration>) {
         self.note(|| Input::Scheduler(patience));
         if let Some(coordinator) = &mut self.coordinator {

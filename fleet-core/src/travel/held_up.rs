@@ -64,6 +64,11 @@ impl<'a> HeldUp<'a> {
         self.map.charge(work);
     }
 
+    /// The work that the meter has counted so far.
+    pub(crate) const fn work(&self) -> Duration {
+        self.map.work()
+    }
+
     /// Pays for a place now, about which this call will ask later.
     pub(crate) fn expect(&mut self, place: Place) {
         self.map.expect(place);

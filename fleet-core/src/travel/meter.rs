@@ -135,6 +135,10 @@ impl<'a, T: Travel + ?Sized> Metered<'a, T> {
         self.meter.charge(work);
     }
 
+    pub(super) const fn work(&self) -> Duration {
+        self.meter.total()
+    }
+
     pub(crate) const fn is_spent(&self) -> bool {
         self.meter.nanoseconds >= self.end
     }

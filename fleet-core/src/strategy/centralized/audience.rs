@@ -17,7 +17,7 @@ use crate::regime::Strategy;
 use crate::sorted::SortedMap;
 use crate::task::Task;
 use crate::time::Time;
-use crate::travel::{Travel, way};
+use crate::travel::{SLICE, Travel, way};
 
 /// The first size of an audience where bids decide. From 6 to 16, routes differ by 5 %, and the bytes double.
 const BIDDERS: usize = 10;
@@ -63,9 +63,14 @@ type Listeners<'a> = SortedMap<RobotId, Listener<'a>>;
 
 impl Audiences {
     /// Brings all audiences up to date and returns them, those of the most urgent tasks first. O(robots) for each
-    /// audience that is new or grows.
-    pub(super) fn update(&mut self, facts: &Facts, cx: &mut Context<'_>) -> Vec<(TaskId, &[RobotId])> {
-        let now = cx.now.time;
+    /// audience that is new or grows. It also returns whether some audiences must wait for the next call to grow.
+    pub(super) fn update(
+        &mut self,
+        facts: &Facts,
+        cx: &mut Context<'_>,
+    ) -> (Vec<(TaskId, &[RobotId])>, bool) {
+        // Each call draws up all lists anew, so it gets more than one slice.
+        let (now, enough, mut has_more) = (cx.now.time, cx.travel.work() + SLICE * 2, false);
         let mut listeners: Listeners<'_> = facts
             .working()
             .map(|member| (member.robot().id(), Listener { member, audiences: 0 }))
@@ -92,11 +97,15 @@ impl Audiences {
                 .record(*task)
                 .filter(|_| is_deserted || now >= audience.grows)
             {
-                audience.grow(&record.task, &mut listeners, facts, cx);
+                if cx.travel.work() < enough {
+                    audience.grow(&record.task, &mut listeners, facts, cx);
+                } else {
+                    (audience.grows, has_more) = (now, true);
+                }
             }
         }
         let audience = |task| (task, &self.0[&task].robots[..]);
-        shown.into_iter().map(audience).collect()
+        (shown.into_iter().map(audience).collect(), has_more)
     }
 
     /// Returns the open tasks that get an audience, `most` at most. The others lose theirs.

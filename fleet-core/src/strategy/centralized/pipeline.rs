@@ -128,8 +128,10 @@ impl Coordinator {
         for order in &awards {
             self.market.give(order, facts, cx);
         }
-        if !lots.is_empty() && !self.market.announce(&lots, &bidders, facts, cx) {
-            self.delivery.dispatch_by(cx.now.time + cx.config.retry);
+        if !lots.is_empty()
+            && let Some(again) = self.market.announce(&lots, &bidders, facts, cx)
+        {
+            self.delivery.dispatch_by(again);
         }
         for (task, robot, epoch) in returns {
             if let Some(row) = self.facts.tasks.get_mut(task) {

@@ -19,6 +19,7 @@ use crate::message::{Message, Posting, Scope, Sign};
 use crate::sorted::{Sort, SortedMap, SortedSet};
 use crate::time::Time;
 use crate::transport::Class;
+use crate::travel::AT_ONCE;
 
 /// The most rivals of one robot. If robots that are no rivals claim the same task, the witnesses refuse one of them.
 /// From 32 to 64, routes hardly differ. With 16 they are 7 % longer.
@@ -109,7 +110,11 @@ impl Shortlists {
         }
         // While the fleet gathers, the first few robots would be the audience of all tasks.
         if cx.now.time >= facts.complete_from(cx.config) {
-            for (task, robots) in self.audiences.update(facts, cx) {
+            let (audiences, has_more) = self.audiences.update(facts, cx);
+            if has_more {
+                (self.due, self.is_outdated) = (Some(cx.now.time + cx.config.gather + AT_ONCE), true);
+            }
+            for (task, robots) in audiences {
                 lists.add(task, robots.iter().map(|robot| robot.node()), facts);
             }
         }

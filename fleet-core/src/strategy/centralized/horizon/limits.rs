@@ -9,8 +9,9 @@ use crate::context::Context;
 use crate::ids::{RobotId, TaskId};
 use crate::membership::Member;
 use crate::resource;
-use crate::sorted::{SortedMap, SortedSet};
+use crate::sorted::{Sort, SortedMap, SortedSet};
 use crate::time::Time;
+use crate::travel::SLICE;
 
 /// If another robot than the planned one gets a task this often, it keeps the task: it knows its costs better. At 1, one
 /// lost bid would fix a task for good. From 2 to 4, routes hardly differ.
@@ -23,6 +24,8 @@ pub(super) struct Limits {
     paused: SortedMap<RobotId, Time>,
     /// For some tasks: the robots that may not use a resource on their way, and until when plans rely on that.
     closed: SortedMap<TaskId, (SortedSet<RobotId>, Time)>,
+    /// When the way of each planned task was last checked for its robot.
+    checked: SortedMap<(TaskId, RobotId), Time>,
 }
 
 impl Limits {
@@ -67,28 +70,41 @@ impl Limits {
     }
 
     /// Takes each task off its route if the robot may not use a resource on the way, unless it holds the task. Returns
-    /// the robots whose routes have changed.
+    /// the robots whose routes have changed, and whether some tasks were never checked.
     ///
     /// To check each robot for each task would take a path search for each pair. So only the routes are checked. If
-    /// that fails for a task, all robots are checked for it, and the next plan knows the result.
+    /// that fails for a task, all robots are checked for it, and the next plan knows the result. One call checks for a
+    /// slice, and begins with the new tasks that are nearest to the front of their routes.
     pub(super) fn remove_closed_ways(
         &mut self,
         routes: &mut Routes,
         work: &Work<'_>,
         facts: &Facts,
         cx: &mut Context<'_>,
-    ) -> Vec<RobotId> {
-        let mut changed = Vec::new();
-        for (robot, tasks) in routes.iter_mut().filter(|_| !cx.config.resources.is_empty()) {
-            let Some(member) = facts.members.get(*robot) else {
+    ) -> (Vec<RobotId>, bool) {
+        let (before, mut due) = (core::mem::take(&mut self.checked), Vec::new());
+        for (robot, tasks) in &*routes {
+            let is_restricted =
+                |member: &&Member| cx.config.resources.iter().any(|it| !it.admits(member.robot()));
+            let Some(member) = facts.members.get(*robot).filter(is_restricted) else {
                 continue;
             };
-            let is_closed = |task: &mut TaskId| {
-                work.held.get(task) != Some(robot) && has_no_way(member, *task, facts, cx)
-            };
-            let closed: Vec<TaskId> = tasks.extract_if(.., is_closed).collect();
-            changed.extend(closed.first().map(|_| *robot));
-            for task in closed {
+            let open = tasks
+                .iter()
+                .enumerate()
+                .filter(|(_, task)| work.held.get(task) != Some(robot));
+            due.extend(
+                open.map(|(place, task)| (before.get(&(*task, *robot)).copied(), place, *task, member)),
+            );
+        }
+        due.order_by_key(|(checked, place, ..)| (*checked, *place));
+        let (enough, mut changed, mut has_more) = (cx.travel.work() + SLICE, Vec::new(), false);
+        for (checked, _, task, member) in due {
+            let robot = member.robot().id();
+            if cx.travel.work() >= enough {
+                has_more |= checked.is_none();
+                self.checked.extend(checked.map(|at| ((task, robot), at)));
+            } else if has_no_way(member, task, facts, cx) {
                 let robots = facts
                     .members
                     .iter()
@@ -97,9 +113,15 @@ impl Limits {
                 // Robots move, and their ways with them.
                 self.closed
                     .insert(task, (robots, cx.now.time + cx.config.reoffer));
+                routes
+                    .iter_mut()
+                    .for_each(|(_, tasks)| tasks.retain(|other| *other != task));
+                changed.push(robot);
+            } else {
+                self.checked.insert((task, robot), cx.now.time);
             }
         }
-        changed
+        (changed, has_more)
     }
 }
 

@@ -127,8 +127,8 @@ impl Horizon {
         let (plan, size) = (&planning.plan, planning.plan.tasks().count());
         cx.travel.charge(LOOK * (6 * size) as u32);
         let mut routes = plan.routes();
-        let mended = self.limits.remove_closed_ways(&mut routes, work, facts, cx);
-        let has_more = (planning.has_more_homeless && facts.sells()) || !mended.is_empty();
+        let (mended, has_unchecked) = self.limits.remove_closed_ways(&mut routes, work, facts, cx);
+        let has_more = (planning.has_more_homeless && facts.sells()) || has_unchecked || !mended.is_empty();
         self.search.stir(mended);
         self.pace = plan.pace().into();
         (self.plan, self.held) = (Plan::of(routes), revision.held);

@@ -1,6 +1,7 @@
 //! Asking robots what tasks would cost them: announcing, waiting for answers, closing.
 
 use alloc::vec::Vec;
+use core::time::Duration;
 
 use super::bidders::Bidders;
 use super::lots::Bidding;
@@ -15,6 +16,10 @@ use crate::sorted::SortedMap;
 use crate::standing::Standing;
 use crate::time::Time;
 use crate::transport::Class;
+use crate::travel::{AT_ONCE, SLICE};
+
+/// The work of seeing whether one robot can do one task.
+const LOOK: Duration = Duration::from_nanos(40);
 
 /// A task that is to be sold now.
 #[derive(Clone, Copy, Debug)]
@@ -40,23 +45,25 @@ fn announce_to(lots: SortedMap<RobotId, Vec<Lot>>, cx: &mut Context<'_>) {
 }
 
 impl Market {
-    /// Asks for bids, as far as robots can keep more lots in mind. Returns whether there was room for all orders.
+    /// Asks for bids, as far as robots can keep more lots in mind. If orders are left, returns when to try them again.
     pub(crate) fn announce(
         &mut self,
         orders: &[Order],
         bidders: &Bidders,
         facts: &Facts,
         cx: &mut Context<'_>,
-    ) -> bool {
+    ) -> Option<Time> {
         let responsive = facts.members.responsive(cx.now.time, cx.config);
         let (mut to_all, mut to_some) = (Vec::new(), SortedMap::<RobotId, Vec<Lot>>::new());
-        let (from, mut has_room) = (self.lots.next(), true);
+        let (from, enough, mut again) = (self.lots.next(), cx.travel.work() + SLICE, None);
         for order in orders {
             // Teams come as a whole.
-            if self.lots.len() >= cx.config.limits.lots && !facts.is_bound(order.task) {
-                has_room = false;
+            let is_full = self.lots.len() >= cx.config.limits.lots;
+            if (is_full || cx.travel.work() >= enough) && !facts.is_bound(order.task) {
+                again = Some(cx.now.time + if is_full { cx.config.retry } else { AT_ONCE });
                 continue;
             }
+            cx.travel.charge(LOOK * facts.members.len() as u32);
             let Some((lot, invited)) = self.open_for(order, bidders, facts, cx) else {
                 continue;
             };
@@ -77,7 +84,7 @@ impl Market {
             self.timers
                 .set(cx.now.time + cx.config.retry, Timer::Repeat(from, until));
         }
-        has_room
+        again
     }
 
     /// A lot for a task, and who is asked to bid for it; without anybody to ask, it waits.
