@@ -52,12 +52,12 @@ pub(super) struct Dispatcher {
 
 impl Dispatcher {
     pub(super) fn new(kinds: Kinds) -> Self {
-        let layout = Arc::new(Layout::new(&kinds));
+        let (layout, jams) = (Arc::new(Layout::new(&kinds)), Jams::new(&kinds));
         Dispatcher {
             router: Router::new(Arc::new(kinds), layout),
             slots: SortedMap::new(),
             watches: Vec::new(),
-            jams: Jams::default(),
+            jams,
             steps: 0,
             circles: 0,
         }
@@ -70,14 +70,15 @@ impl Dispatcher {
     /// Forgets all plans. "All stop at the end of their base" is always one to begin again from.
     pub(super) fn clear(&mut self) {
         self.router = Router::new(self.router.kinds.clone(), self.router.layout.clone());
+        self.jams.clear();
         self.slots.clear();
         self.watches.clear();
     }
 
     /// The fleet has other kinds of robots now.
     pub(super) fn set_kinds(&mut self, kinds: Kinds) {
-        (self.router.kinds, self.router.obstacles, self.jams) =
-            (Arc::new(kinds), Obstacles::default(), Jams::default());
+        self.jams.set_kinds(&kinds);
+        (self.router.kinds, self.router.obstacles) = (Arc::new(kinds), Obstacles::default());
         self.router.forget_distances();
     }
 
@@ -112,7 +113,7 @@ impl Dispatcher {
         trip.awaited_gate().or(next.map(|vertex| layout[vertex].gate))
     }
 
-    /// Returns whether robots still need a way that the bound on work has left out.
+    /// Returns whether the bound on work has left something to do.
     pub(super) fn step(
         &mut self,
         (table, spots): (&Table, &Spots),
@@ -141,11 +142,11 @@ impl Dispatcher {
         self.serve_gates(robots);
         self.route_the_due(true, robots);
         self.improve();
+        let is_cut_short = self.router.work >= WORK;
+        let has_jams = self.jams.resume(&mut self.router);
         self.note_waits(table, robots, cx);
-        self.router
-            .trips
-            .iter()
-            .any(|trip| trip.can_drive && trip.state == State::Unrouted(0))
+        let is_new = |trip: &Trip| trip.can_drive && trip.state == State::Unrouted(0);
+        is_cut_short || has_jams || self.router.trips.iter().any(is_new)
     }
 
     fn observe(&mut self, table: &Table, robots: &Robots, roster: &Roster<'_>, cx: &Context<'_>) {

@@ -4,6 +4,7 @@
 //! where all bookings end, so its moves can follow them. Each zone for one robot is a single vertex to it.
 
 use alloc::boxed::Box;
+use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 
 use ordered_float::OrderedFloat;
@@ -20,8 +21,21 @@ use crate::movement::rules::Defect;
 use crate::movement::table::{Base, Step};
 use crate::sorted::{Sort, SortedMap};
 
-/// The most steps of the planner in one call, times the robots that it moves.
+/// The most steps of the planner in one search, times the robots that it moves.
 const MOST: usize = 20_000;
+/// A search is interrupted after this much work, in the router's unit, so that the leader does not fall silent.
+const SHARE: usize = 6_000;
+/// That unit is as much as this many of the planner's, or as to prepare this many lanes for it.
+const WINDOWS_A_LEG: usize = 56;
+const LANES_A_LEG: usize = 6;
+/// With more lanes, to prepare the planner takes too long for a step. So that is done beforehand.
+const MANY_LANES: usize = 50_000;
+/// The most searches that wait for their next share. Any other must begin again later.
+const MOST_OPEN: usize = 16;
+/// Most long searches fail, so in the long run they get only this much work together. They may spend that of `CREDIT`
+/// seconds in advance, which lets a rare one end soon.
+const WORK_A_SECOND: f64 = 6_000.0;
+const CREDIT: f64 = 24.0;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Outcome {
@@ -32,35 +46,184 @@ pub(super) enum Outcome {
 }
 
 /// A robot that the planner moves.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, PartialEq, Debug)]
 struct Piece {
     slot: usize,
     vertex: u32,
     kind: u8,
 }
 
-/// It has a planner from the first jam on.
+impl Piece {
+    fn is_barred(&self, lane: u32, barred: &Bars, kinds: &Kinds) -> bool {
+        kinds.mix.is_shut(lane, self.kind) || barred.has(lane, kinds.mix.size(self.kind))
+    }
+}
+
+/// All that a search begins with.
+#[derive(Clone, PartialEq, Debug)]
+struct Jam {
+    /// The first one wants to get to the goal.
+    pieces: Vec<Piece>,
+    barred: Bars,
+    goal: u32,
+}
+
+impl Jam {
+    /// `None` if the robot in `slot` has no goal, or cannot be moved.
+    fn of(slot: usize, router: &Router) -> Option<Self> {
+        let (goal, (pieces, barred)) = (router.trips[slot].stop()?.vertex?, pieces(slot, router));
+        (pieces.first()?.slot == slot).then_some(Jam { pieces, barred, goal })
+    }
+
+    fn fingerprint(&self) -> u64 {
+        let pieces = self.pieces.iter().map(|piece| (piece.vertex, piece.kind));
+        let all = pieces
+            .chain([(self.goal, u8::MAX)])
+            .chain(self.barred.all().iter().copied());
+        digest(all.map(|(number, kind)| u64::from(number) << 8 | u64::from(kind)))
+    }
+
+    /// How many of these moves the pieces can make, one after the other.
+    fn possible(mut self, lanes: &[(usize, u32)], kinds: &Kinds) -> usize {
+        let (zones, mix) = (&kinds.zones, &kinds.mix);
+        let make = |&(slot, lane): &(usize, u32)| {
+            let ends = kinds.rules.roadmap.lane(lane);
+            let k = self
+                .pieces
+                .iter()
+                .position(|it| (it.slot, it.vertex) == (slot, ends.from))?;
+            let own = self.pieces[k];
+            let is_in_the_way = |other: &Piece| {
+                let (hub, roadmap) = (
+                    zones.hub(other.vertex),
+                    mix.between(mix.size(own.kind), mix.size(other.kind)),
+                );
+                let near = roadmap.conflicts(Floor::Lane(lane));
+                other.slot != slot && (hub == zones.hub(ends.to) || near.contains(&Floor::Vertex(hub)))
+            };
+            let is_free = !own.is_barred(lane, &self.barred, kinds) && !self.pieces.iter().any(is_in_the_way);
+            is_free.then(|| self.pieces[k].vertex = ends.to)
+        };
+        lanes.iter().map_while(make).count()
+    }
+}
+
+/// A search for the moves that solve a jam. It can be interrupted after each step of the planner.
+#[derive(Clone, Debug)]
+struct Search {
+    jam: Jam,
+    /// The pieces after the moves so far, and the slots and lanes of those moves, in order.
+    pieces: Vec<Piece>,
+    lanes: Vec<(usize, u32)>,
+    /// How many moves have led to each placing of the pieces.
+    seen: SortedMap<u64, usize>,
+    /// The robot's least cost to its goal, and how many moves have brought it there.
+    best: (u32, usize),
+    steps_left: usize,
+}
+
 #[derive(Clone, Default, Debug)]
-pub(super) struct Jams(Option<Box<Planner>>);
+pub(super) struct Jams {
+    /// It is there from the first jam on, at the latest.
+    planner: Option<Box<Planner>>,
+    /// The searches that were interrupted, in the order of their turns. Each has a copy of the planner.
+    open: VecDeque<(Search, Planner)>,
+    /// The time by which their work so far is paid off.
+    paid_off: f64,
+    /// By slot: the fingerprint and the goal of the robot's last search, if that has failed, and how.
+    failed: SortedMap<usize, (u64, u32, Outcome)>,
+}
 
 impl Jams {
+    pub(super) fn new(kinds: &Kinds) -> Self {
+        let is_large = kinds.rules.roadmap.lane_count() > MANY_LANES;
+        Jams {
+            planner: is_large.then(|| planner(kinds)).flatten().map(Box::new),
+            ..Jams::default()
+        }
+    }
+
+    /// The fleet has other kinds of robots now, on the same roadmap.
+    pub(super) fn set_kinds(&mut self, kinds: &Kinds) {
+        self.clear();
+        if let Some(planner) = &mut self.planner {
+            planner.set_mix(&kinds.mix);
+        }
+    }
+
+    /// Begins a search for the robot in `slot`, unless it has one, or the same has failed before.
     pub(super) fn solve(&mut self, slot: usize, router: &mut Router) -> Outcome {
-        let (kinds, (mut pieces, barred)) = (router.kinds.clone(), pieces(slot, router));
-        let goal = router.trips[slot].stop().and_then(|stop| stop.vertex);
-        let Some(goal) = goal.filter(|_| pieces.first().is_some_and(|first| first.slot == slot)) else {
+        let (kinds, Some(jam)) = (router.kinds.clone(), Jam::of(slot, router)) else {
             return Outcome::NotNow;
         };
-        if self.0.is_none() {
-            self.0 = planner(&kinds).map(Box::new);
+        let is_own = |(search, _): &(Search, Planner)| search.jam.pieces[0].slot == slot;
+        // The moves are of no use if they begin elsewhere.
+        self.open.retain(|open| {
+            !is_own(open) || (open.0.jam.pieces[0], open.0.jam.goal) == (jam.pieces[0], jam.goal)
+        });
+        let failed = self.failed.get(&slot).filter(|(_, goal, _)| *goal == jam.goal);
+        let known = failed.map_or(Outcome::NotNow, |(.., outcome)| *outcome);
+        if self.open.iter().any(is_own) || failed.is_some_and(|(print, ..)| *print == jam.fingerprint()) {
+            return known;
         }
-        let Some(planner) = &mut self.0 else {
+        if self.planner.is_none() {
+            self.planner = planner(&kinds).map(Box::new);
+            router.work += kinds.rules.roadmap.lane_count() / LANES_A_LEG;
+        }
+        let Some(planner) = &mut self.planner else {
             return Outcome::NotNow;
         };
-        planner.begin_anew(&with_spoilt_zones(&barred, &kinds));
-        match search(planner, &mut pieces, goal, (&barred, &kinds), &mut router.work) {
-            Ok(lanes) => book(slot, &lanes, router),
-            Err(outcome) => outcome,
+        planner.begin_anew(&with_spoilt_zones(&jam.barred, &kinds));
+        let mut search = Search {
+            pieces: jam.pieces.clone(),
+            lanes: Vec::new(),
+            seen: SortedMap::new(),
+            best: (u32::MAX, 0),
+            steps_left: (MOST / jam.pieces.len()).min(64 * kinds.rules.roadmap.vertex_count()),
+            jam,
+        };
+        if let Some(result) = search.advance(planner, router) {
+            return self.note(&search.jam, result);
         }
+        if self.open.len() < MOST_OPEN {
+            self.open.push_back((search, Planner::clone(planner)));
+        }
+        known
+    }
+
+    /// Gives one interrupted search its next share. Returns whether the share after that is due at once.
+    pub(super) fn resume(&mut self, router: &mut Router) -> bool {
+        self.open.retain(|(Search { jam, .. }, _)| {
+            let trip = &router.trips[jam.pieces[0].slot];
+            matches!(trip.state, State::Unrouted(_) | State::Queued(..))
+                && trip.stop().is_some_and(|stop| stop.vertex == Some(jam.goal))
+        });
+        let limit = router.now + CREDIT;
+        if self.paid_off <= limit
+            && let Some((mut search, mut planner)) = self.open.pop_front()
+        {
+            let before = router.work;
+            match search.advance(&mut planner, router) {
+                Some(result) => _ = self.note(&search.jam, result),
+                None => self.open.push_back((search, planner)),
+            }
+            self.paid_off = self.paid_off.max(router.now) + (router.work - before) as f64 / WORK_A_SECOND;
+        }
+        !self.open.is_empty() && self.paid_off <= limit
+    }
+
+    /// Forgets the robots, whose slots others will get.
+    pub(super) fn clear(&mut self) {
+        (self.open, self.failed) = Default::default();
+    }
+
+    fn note(&mut self, jam: &Jam, result: Result<Outcome, Outcome>) -> Outcome {
+        let slot = jam.pieces[0].slot;
+        match result {
+            Ok(_) => self.failed.remove(&slot),
+            Err(outcome) => self.failed.insert(slot, (jam.fingerprint(), jam.goal, outcome)),
+        };
+        result.unwrap_or_else(|outcome| outcome)
     }
 }
 
@@ -117,28 +280,50 @@ fn pieces(slot: usize, router: &Router) -> (Vec<Piece>, Bars) {
     (pieces, Bars::new(barred))
 }
 
-/// The slots and lanes of the moves that bring the first piece to `goal`, in order.
-fn search(
-    planner: &mut Planner,
-    pieces: &mut [Piece],
-    goal: u32,
-    (barred, kinds): (&Bars, &Kinds),
-    work: &mut usize,
-) -> Result<Vec<(usize, u32)>, Outcome> {
-    let (roadmap, zones) = (&kinds.rules.roadmap, &kinds.zones);
-    let across = |piece: &Piece, to: u32| {
-        let is_barred =
-            |lane| kinds.mix.is_shut(lane, piece.kind) || barred.has(lane, kinds.mix.size(piece.kind));
-        zones.across(roadmap, [piece.vertex, to], &is_barred)
-    };
-    let (mut lanes, mut seen) = (Vec::new(), SortedMap::<u64, usize>::new());
-    // How many moves have brought the robot nearest to its goal.
-    let mut best = (u32::MAX, 0);
-    for _ in 0..(MOST / pieces.len()).min(64 * roadmap.vertex_count()) {
+impl Search {
+    /// Goes on for a share of work. Returns `None` if the search needs more, and an error if it has found no moves.
+    fn advance(&mut self, planner: &mut Planner, router: &mut Router) -> Option<Result<Outcome, Outcome>> {
+        let mut work = 0;
+        let result = loop {
+            if self.steps_left == 0 {
+                self.lanes.truncate(self.best.1);
+                break Some(Ok(false));
+            }
+            if work >= SHARE {
+                break None;
+            }
+            let result = self.step(planner, &router.kinds);
+            work += planner.take_work().div_ceil(WINDOWS_A_LEG);
+            if result != Ok(false) {
+                break Some(result);
+            }
+        };
+        router.work += work;
+        Some(match result? {
+            Ok(false) if self.lanes.is_empty() => Err(Outcome::NotNow),
+            Ok(_) => Ok(self.book(router)),
+            Err(outcome) => Err(outcome),
+        })
+    }
+
+    /// Moves all pieces by one step. Returns whether the first one is at its goal.
+    fn step(&mut self, planner: &mut Planner, kinds: &Kinds) -> Result<bool, Outcome> {
+        let Search {
+            jam: Jam { barred, goal, .. },
+            pieces,
+            lanes,
+            seen,
+            best,
+            steps_left,
+        } = self;
+        let (roadmap, zones, goal) = (&kinds.rules.roadmap, &kinds.zones, *goal);
+        let across = |piece: &Piece, to: u32| {
+            let is_barred = |lane| piece.is_barred(lane, barred, kinds);
+            zones.across(roadmap, [piece.vertex, to], &is_barred)
+        };
+        *steps_left -= 1;
         // Moves that only lead back to where all robots were before are left out.
-        let places = pieces.iter().fold(0, |sum, piece| {
-            scramble(sum ^ u64::from(piece.vertex)).wrapping_add(1)
-        });
+        let places = digest(pieces.iter().map(|piece| u64::from(piece.vertex)));
         let count = *seen.entry(places).or_insert(lanes.len());
         if count < lanes.len() {
             lanes.truncate(count);
@@ -151,7 +336,7 @@ fn search(
                     .into_iter()
                     .map(|lane| (pieces[0].slot, lane)),
             );
-            return Ok(lanes);
+            return Ok(true);
         }
         let (mut movers, mut out_of_reach) = (Vec::new(), Vec::new());
         for piece in &*pieces {
@@ -179,12 +364,11 @@ fn search(
             );
         }
         planner.keep_clear(Bars::new(out_of_reach));
-        *work += 2 * pieces.len();
         let moves = planner.step(&movers).map_err(|_| Outcome::NotNow)?;
         if moves[0].lacks_room() {
             return Err(Outcome::NoRoom);
         }
-        best = best.min((moves[0].to_go.ok_or(Outcome::NotNow)?, lanes.len()));
+        *best = (*best).min((moves[0].to_go.ok_or(Outcome::NotNow)?, lanes.len()));
         for (piece, lane) in pieces
             .iter_mut()
             .zip(moves)
@@ -194,9 +378,27 @@ fn search(
             lanes.extend(inside.into_iter().chain([lane]).map(|lane| (piece.slot, lane)));
             piece.vertex = roadmap.lane(lane).to;
         }
+        Ok(false)
     }
-    lanes.truncate(best.1);
-    Ok(lanes)
+
+    /// Books the moves as far as they are still possible, since other robots may have driven on during the search.
+    fn book(&mut self, router: &mut Router) -> Outcome {
+        let slot = self.jam.pieces[0].slot;
+        let Some(present) = Jam::of(slot, router) else {
+            return Outcome::NotNow;
+        };
+        if present != self.jam {
+            self.lanes.truncate(present.possible(&self.lanes, &router.kinds));
+            if self.lanes.is_empty() {
+                return Outcome::NotNow;
+            }
+        }
+        book(slot, &self.lanes, router)
+    }
+}
+
+fn digest(numbers: impl Iterator<Item = u64>) -> u64 {
+    numbers.fold(0, |sum, number| scramble(sum ^ number).wrapping_add(1))
 }
 
 /// The planner does not see the lanes within a zone. No robot may enter one that it might not get across.
@@ -295,4 +497,117 @@ fn overfills_a_zone(ways: &SortedMap<usize, Vec<Move>>, router: &Router) -> bool
         users.dedup();
         users.len() > most
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use alloc::sync::Arc;
+
+    use super::*;
+    use crate::ids::RobotId;
+    use crate::movement::leader::layout::Layout;
+    use crate::movement::leader::trip::{Errand, Trip, Work};
+    use crate::movement::table::Position;
+    use crate::movement::zones::Zones;
+    use crate::movement::{Roadmap, Rules};
+    use crate::place::Point;
+    use crate::travel::RoadMapSpec;
+
+    /// The vertices of a spur behind a hall of 6 by 5. Robots leave `BAY` only over `STATION`, and that only past `BAY`.
+    const BAY: u32 = 31;
+    const STATION: u32 = 32;
+
+    /// Robots stand on these vertices, and the first one wants to get to `goal`.
+    fn router(vertices: &[u32], goal: u32) -> Router {
+        let mut spec = RoadMapSpec::default();
+        for k in 0..30 {
+            spec.vertex(Point::new(f64::from(k / 5), f64::from(k % 5)));
+            (k >= 5).then(|| spec.two_way(k - 5, k, 1.0));
+            (k % 5 > 0).then(|| spec.two_way(k - 1, k, 1.0));
+        }
+        let [mouth, ..] = [6.0, 7.0, 8.0].map(|x| spec.vertex(Point::new(x, 2.0)));
+        spec.two_way(27, mouth, 1.0);
+        spec.one_way(mouth, BAY, 1.0);
+        spec.two_way(BAY, STATION, 1.0);
+        spec.one_way(STATION, mouth, 2.0);
+        let mut rules = Rules::new(Roadmap::of_roads(&spec, 0.4).unwrap(), 0.1).unwrap();
+        let zones = Arc::new(Zones::apply(&mut rules, &[]).unwrap());
+        let kinds = Arc::new(Kinds::new(rules, zones));
+        let mut router = Router::new(kinds.clone(), Arc::new(Layout::new(&kinds)));
+        for (slot, vertex) in vertices.iter().enumerate() {
+            router.timetable.add_slot();
+            let body = router.timetable.body(slot);
+            (body.radius, body.gait.speed) = (0.4, 1.0);
+            router.trips.push(Trip::new(RobotId::from_u128(slot as u128)));
+            put(slot, *vertex, &mut router);
+        }
+        router.trips[0].begin(Some(Errand {
+            stop: Position::of(goal, &kinds.rules.roadmap),
+            work: Some(Work {
+                seconds: Some(1.0),
+                dock: 0.0,
+                then: None,
+            }),
+        }));
+        router
+    }
+
+    fn put(slot: usize, vertex: u32, router: &mut Router) {
+        let trip = &mut router.trips[slot];
+        (trip.tip, trip.can_drive) = (Position::of(vertex, &router.kinds.rules.roadmap), true);
+        router.cancel(slot);
+    }
+
+    /// The work of one step of the leader, a second after the last, in which the first robot asks for help.
+    fn step(jams: &mut Jams, router: &mut Router) -> usize {
+        (router.now, router.work) = (router.now + 1.0, 0);
+        jams.resume(router);
+        if router.trips[0].state == State::Unrouted(0) {
+            jams.solve(0, router);
+        }
+        router.work
+    }
+
+    #[test]
+    fn a_jam_without_a_way_out_is_searched_in_shares_and_only_once() {
+        let mut router = router(&[27, BAY, STATION, 0, 4, 7, 10, 14, 17, 21, 23], STATION);
+        let mut jams = Jams::default();
+        let work = Vec::from_iter((0..400).map(|_| step(&mut jams, &mut router)));
+        assert!(work.iter().all(|work| *work < 4 * SHARE), "{work:?}");
+        assert!(work.iter().sum::<usize>() > 6 * SHARE, "{work:?}");
+        assert_eq!(work[390..], [0; 10]);
+
+        // People clear the spur, so it is worth another search.
+        put(1, 1, &mut router);
+        put(2, 3, &mut router);
+        step(&mut jams, &mut router);
+        assert!(router.timetable[0].plans(Action::Work));
+    }
+
+    #[test]
+    fn late_moves_are_booked_up_to_a_robot_that_has_come_into_their_way() {
+        let end_after = |other: u32| {
+            let mut router = router(&[2, 0], 22);
+            let jam = Jam::of(0, &router).unwrap();
+            let roadmap = &router.kinds.rules.roadmap;
+            let lane = |from: u32| {
+                roadmap
+                    .lanes_from(from)
+                    .iter()
+                    .find(|it| roadmap.lane(**it).to == from + 5)
+            };
+            let mut search = Search {
+                pieces: Vec::new(),
+                lanes: [2, 7, 12, 17].map(|from| (0, *lane(from).unwrap())).into(),
+                seen: SortedMap::new(),
+                best: (0, 4),
+                steps_left: 0,
+                jam,
+            };
+            put(1, other, &mut router);
+            search.book(&mut router);
+            router.timetable[0].end().unwrap().vertex
+        };
+        assert_eq!([29, 17, 7].map(end_after), [22, 12, 2].map(Some));
+    }
 }

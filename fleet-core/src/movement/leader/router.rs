@@ -29,6 +29,8 @@ const DISPLACED: u32 = 3;
 const MOST_WORK: usize = 100_000;
 /// To check a leg takes about as long as this many moves or vertices take elsewhere.
 const PER_LEG: usize = 16;
+/// A roadmap with more vertices does not fit into the processor's cache, so each of them takes twice as long.
+const CACHED: usize = 8192;
 /// A robot with more seconds to its gate first comes nearer. Its arrival is too uncertain to keep the gate free for it.
 const NEAR: f64 = 25.0;
 
@@ -93,7 +95,7 @@ impl Router {
             floor,
             &mut vertices,
         );
-        self.work += vertices / PER_LEG;
+        self.work += vertices / PER_LEG * if vertices > CACHED { 2 } else { 1 };
         field
     }
 

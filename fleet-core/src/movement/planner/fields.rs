@@ -92,6 +92,8 @@ pub(super) struct Fields {
     /// The robot that is served first in the next step.
     first: usize,
     distances: Distances,
+    /// The costs that were searched.
+    pub(super) work: usize,
 }
 
 impl Fields {
@@ -109,6 +111,7 @@ impl Fields {
             revision: 0,
             first: 0,
             distances: Distances::new(),
+            work: 0,
         }
     }
 
@@ -233,6 +236,7 @@ impl Fields {
     fn find(&mut self, graph: &Graph, robot: usize, vertex: u32, goal: u32) {
         let key = (goal, self.kinds[robot]);
         self.distances.find(graph, goal, &self.closed[usize::from(key.1)]);
+        self.work = self.work.saturating_add(self.distances.costs.len());
         let mut field = Field {
             key,
             revision: self.revision,

@@ -18,6 +18,8 @@ const SMALL: (usize, usize) = (64, 2_000);
 const LARGE: (usize, usize) = (LARGEST, 60_000);
 /// On average, searches visit at most this many states in a step.
 const STATES_A_STEP: usize = 4_000;
+/// To put a lane into a region takes as long as to visit this many states.
+const PER_EDGE: usize = 3;
 
 #[derive(Clone, Default, Debug)]
 pub(super) struct Jams {
@@ -28,6 +30,8 @@ pub(super) struct Jams {
     reserved: SortedSet<u32>,
     /// The states that searches have visited beyond their share.
     debt: usize,
+    /// The states that they have visited in all, and their other work in the same unit.
+    pub(super) work: usize,
 }
 
 enum Outcome {
@@ -123,6 +127,7 @@ impl Jams {
             meets_way_out |= is_taken;
             !is_taken && !scene.is_barred(lane, kind) && !near().any(is_fixed)
         });
+        self.work = self.work.saturating_add(PER_EDGE * region.edges.len());
         let or_not_yet = |outcome| if meets_way_out { Outcome::NotYet } else { outcome };
         let field = scene.fields.of(k, robot.aim);
         let way = core::iter::successors(Some(robot.vertex), |vertex| {
@@ -187,6 +192,7 @@ impl Jams {
             }
         };
         self.debt += joint.work;
+        self.work = self.work.saturating_add(joint.work);
         outcome
     }
 

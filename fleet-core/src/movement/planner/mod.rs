@@ -20,9 +20,11 @@ mod way_out;
 mod windows;
 
 use alloc::format;
+use alloc::sync::Arc;
 use alloc::vec;
 use alloc::vec::Vec;
 use core::cmp::Reverse;
+use core::mem::take;
 
 pub(super) use self::bars::Bars;
 use self::escort::Escort;
@@ -44,6 +46,9 @@ use crate::random::Random;
 
 /// Ways lead around a robot that has stood for this many steps. Others wait for it before that.
 const LONG_STAND: u32 = 10;
+/// A state of a search of joint moves takes as long as this many windows, and so does all that a step does for one robot.
+const PER_STATE: usize = 10;
+const PER_ROBOT: usize = 200;
 
 /// Plans the moves of robots that all take their steps together, so that no two moves conflict.
 ///
@@ -66,7 +71,7 @@ const LONG_STAND: u32 = 10;
 /// ```
 #[derive(Clone, Debug)]
 pub struct Planner {
-    graph: Graph,
+    graph: Arc<Graph>,
     effort: u32,
     /// Whether only the escort moves robots.
     is_lame: bool,
@@ -81,6 +86,8 @@ pub struct Planner {
     escort: Option<Escort>,
     /// By vertex: whether it is on the escort's way. All `false` between steps.
     kept: Vec<bool>,
+    /// The windows that the steps have looked at, and their other work in the same unit.
+    work: usize,
 }
 
 impl Planner {
@@ -112,7 +119,8 @@ impl Planner {
             jams: Jams::default(),
             escort: None,
             kept: vec![false; graph.vertices()],
-            graph,
+            work: 0,
+            graph: Arc::new(graph),
         })
     }
 
@@ -146,6 +154,8 @@ impl Planner {
             100 * u64::from(self.effort) * robots.len() as u64,
             &mut self.random,
         );
+        let others = PER_ROBOT * robots.len() + self.graph.vertices() / 256;
+        self.work = self.work.saturating_add(search.work as usize + others);
         Ok(robots
             .iter()
             .enumerate()
@@ -155,7 +165,7 @@ impl Planner {
 
     /// Plans for these kinds of robots from now on.
     pub(super) fn set_mix(&mut self, mix: &Mix) {
-        self.graph.set_mix(mix);
+        Arc::make_mut(&mut self.graph).set_mix(mix);
         self.fields.forget();
         (self.jams, self.escort) = (Jams::default(), None);
     }
@@ -165,6 +175,12 @@ impl Planner {
         (self.progress, self.jams, self.escort) = (Vec::new(), Jams::default(), None);
         self.table = Table::new(&self.graph);
         self.fields.close(lanes);
+    }
+
+    /// The work of the steps since the last call, as a number of windows that take as long to look at.
+    pub(super) fn take_work(&mut self) -> usize {
+        let (states, costs) = (take(&mut self.jams.work), take(&mut self.fields.work));
+        take(&mut self.work) + PER_STATE * states + costs
     }
 
     /// Lets robots wait before these lanes, and no others.
@@ -306,7 +322,7 @@ impl Planner {
         escorted
             .iter()
             .for_each(|vertex| self.kept[*vertex as usize] = true);
-        let mut windows = core::mem::take(&mut self.windows);
+        let mut windows = take(&mut self.windows);
         windows.clear();
         for (k, robot) in robots.iter().enumerate() {
             let is_led = self.kept[robot.vertex as usize] || self.jams.leads(k);

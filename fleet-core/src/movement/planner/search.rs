@@ -40,7 +40,7 @@ pub(super) struct Search<'a> {
     /// The robots that are pushed and have no window yet.
     lifted: Vec<u32>,
     /// Windows that were looked at, and the count at which the chain gives up.
-    work: u64,
+    pub(super) work: u64,
     limit: u64,
     /// The most robots that may be lifted at once: 1 or 2.
     wide: usize,
