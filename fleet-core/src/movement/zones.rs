@@ -135,10 +135,7 @@ impl Zones {
             let begins_outside = |lane: &u32| !zone.has(Floor::Vertex(zones.plain.lane(*lane).from));
             zone.entrances = zone.lanes().filter(begins_outside).collect();
         }
-        let mut stations: Vec<u32> = zones.all.iter().flat_map(Zone::vertices).collect();
-        stations.extend(rules.stations.iter());
-        stations.order();
-        rules.stations = stations.into();
+        zones.add_stations(rules);
         if !single.is_empty() {
             let for_one = zones.all.iter().filter(|zone| !zone.is_shared());
             zones.inside = for_one.flat_map(Zone::vertices).collect();
@@ -147,6 +144,14 @@ impl Zones {
             zones.planned = rules.roadmap.contracted(&zones.hubs);
         }
         Ok(zones)
+    }
+
+    /// Makes the vertices of all zones stations of `rules`, so that idle robots leave them.
+    pub(super) fn add_stations(&self, rules: &mut Rules) {
+        let mut stations: Vec<u32> = self.all.iter().flat_map(Zone::vertices).collect();
+        stations.extend(rules.stations.iter());
+        stations.order();
+        rules.stations = stations.into();
     }
 
     fn exclusive_floors(&self) -> Vec<Vec<Floor>> {

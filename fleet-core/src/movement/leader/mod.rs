@@ -76,6 +76,18 @@ const SHOWN: Duration = Duration::from_secs(3);
 const ON_ITS_WAY: Duration = Duration::from_secs(10);
 /// For this many robots without a way, one step of the planner looks whether spots are the cause. Each takes a search.
 const CUT_OFF: usize = 4;
+/// After this much work, a survey waits for the next call. On a large roadmap, both together would take too long.
+const BUSY: Duration = Duration::from_millis(20);
+
+/// What a usual core needs for one unit of the router's work.
+const LEG: Duration = Duration::from_nanos(2300);
+/// The same for each robot in a step of planning, in a round of grants, and in a survey.
+const PLAN: Duration = Duration::from_nanos(7000);
+const GRANT: Duration = Duration::from_nanos(1300);
+const SURVEY: Duration = Duration::from_nanos(800);
+/// The same for each lane in a division, and for each vertex in a layout.
+const DIVISION: Duration = Duration::from_nanos(100);
+const LAYOUT: Duration = Duration::from_nanos(2200);
 
 #[derive(Clone, Debug)]
 pub(crate) struct Leader {
@@ -83,11 +95,15 @@ pub(crate) struct Leader {
     rules: Rules,
     /// The stations and the parking places beside those of the rules.
     places: [Vec<Point>; 2],
+    /// Those that the dispatcher's zones were made from.
+    resources: Vec<Resource>,
     dispatcher: Dispatcher,
     surveyor: Surveyor,
     state: State,
     /// For each vertex, how long robots with a goal have waited there.
     lost: SortedMap<u32, Duration>,
+    /// The work since it was last taken. It is counted and never timed, so that runs repeat.
+    work: Duration,
 }
 
 /// All that a grant depends on. The planner only proposes, so two leaders with the same state count as equal.
@@ -126,6 +142,8 @@ impl Leader {
     pub(crate) fn new(rules: Rules, resources: &[Resource]) -> Result<Self, Invalid> {
         Ok(Leader {
             dispatcher: Dispatcher::new(plain_kinds(&rules, resources)?),
+            resources: resources.to_vec(),
+            work: Duration::ZERO,
             surveyor: Surveyor::default(),
             rules,
             places: Default::default(),
@@ -141,8 +159,19 @@ impl Leader {
 
     /// Plans and grants with these `resources` from now on. What is granted stays.
     pub(crate) fn set_resources(&mut self, resources: &[Resource]) -> Result<(), Invalid> {
-        let rules = self.rules.clone().with_more_places(&self.places);
-        self.dispatcher = Dispatcher::new(plain_kinds(&rules, resources)?);
+        let mut rules = self.rules.clone().with_more_places(&self.places);
+        if self.resources == resources {
+            // The zones and the layout take long to find, and do not depend on the places.
+            let known = self.dispatcher.kinds().clone();
+            rules.roadmap = known.rules.roadmap.clone();
+            known.zones.add_stations(&mut rules);
+            self.dispatcher.set_kinds(Kinds::new(rules, known.zones.clone()));
+            self.dispatcher.clear();
+        } else {
+            self.dispatcher = Dispatcher::new(plain_kinds(&rules, resources)?);
+            self.resources = resources.to_vec();
+            self.work += times(LAYOUT, rules.roadmap.vertex_count());
+        }
         for tracked in self.state.robots.values_mut() {
             tracked.kind = Some(0);
             tracked.find_stop(tracked.intent(), self.dispatcher.kinds());
@@ -160,6 +189,11 @@ impl Leader {
             true => Ok(()),
             false => self.set_resources(resources),
         }
+    }
+
+    /// About how long a usual core needs for the work since the last call. Call this after each survey.
+    pub(crate) fn take_work(&mut self) -> Duration {
+        core::mem::take(&mut self.work)
     }
 
     pub(crate) fn next_timeout(&self) -> Option<Time> {
@@ -281,6 +315,7 @@ impl Leader {
         };
         if state.may_grant || term.has_changes {
             state.may_grant = false;
+            self.work += times(GRANT, state.robots.len());
             term.has_changes |= term.draft.is_started()
                 && rounds::grant_moves(&mut term.draft, &mut state.robots, &mut self.dispatcher, cx);
             if term.has_changes {
@@ -314,6 +349,7 @@ impl Leader {
             state.next_plan = now + 2 * ROUND;
         }
         (term.has_changes, state.may_grant) = (term.has_changes || planning.has_granted, true);
+        self.work += times(LEG, self.dispatcher.router.work) + times(PLAN, state.robots.len());
         for (robot, base) in term.draft.holders().filter(|(_, base)| base.steps.is_empty()) {
             let tracked = state
                 .robots
@@ -398,10 +434,18 @@ impl Leader {
         condition: &dyn Fn(RobotId) -> Option<Condition>,
         cx: &Context<'_>,
     ) -> Option<Survey> {
+        if self.work > BUSY {
+            return None;
+        }
         let mut surveyor = core::mem::take(&mut self.surveyor);
+        let divisions = surveyor.divisions;
         let scene = self.scene(cx.now.time, cx.config);
         let survey = scene
             .and_then(|scene| surveyor.survey(&scene, &self.dispatcher, self.state.pace.told, condition));
+        if surveyor.divisions != divisions {
+            self.work += times(DIVISION, self.rules.roadmap.lane_count());
+        }
+        self.work += times(SURVEY, survey.as_ref().map_or(0, |survey| survey.robots.len()));
         self.surveyor = surveyor;
         survey
     }
@@ -459,6 +503,10 @@ impl Leader {
             now,
         })
     }
+}
+
+fn times(each: Duration, count: usize) -> Duration {
+    each * u32::try_from(count).unwrap_or(u32::MAX)
 }
 
 /// The kinds of a fleet whose robots are all alike, with the zones of these `resources`.

@@ -40,7 +40,7 @@ pub(super) struct Surveyor {
     closures: Vec<Closure>,
     fixed: Vec<(RobotId, Base)>,
     fits: Fits,
-    divisions: u64,
+    pub(super) divisions: u64,
 }
 
 impl Surveyor {

@@ -2,6 +2,7 @@
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
+use core::time::Duration;
 
 use crate::holdup::{Holdup, Holdups, WayTable};
 use crate::message::briefing::WAYS_PERIOD;
@@ -14,6 +15,9 @@ use crate::travel::HeldUp;
 
 /// One call searches the ways from this many vertices, and to one stop at least. So the leader does not fall silent.
 const VERTICES: usize = 50_000;
+/// What a usual core needs to search the ways from one vertex, and to look up a stop or a start.
+const VERTEX: Duration = Duration::from_nanos(400);
+const PLACE: Duration = Duration::from_nanos(1300);
 
 /// Empty without traffic control, and at a witness that does not lead.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
@@ -25,6 +29,8 @@ pub(super) struct Trouble {
     stale: SortedSet<Place>,
     /// Counts the changes of the ways that robots should hear of at once.
     edition: u64,
+    /// Whether the last survey has divided a large roadmap anew, which is enough work for one call.
+    has_divided: bool,
     holdups: Option<Arc<Holdups>>,
 }
 
@@ -73,6 +79,10 @@ impl Trouble {
     pub(super) fn see(&mut self, found: Option<(Arc<Division>, Queues)>, now: Time) -> bool {
         let (had_bars, before) = (self.has_bars(), self.floor.take());
         let is_new = before.as_ref().map(|it| &it.division) != found.as_ref().map(|(division, _)| division);
+        self.has_divided = is_new
+            && found
+                .as_ref()
+                .is_some_and(|(division, _)| division.vertex_count() > VERTICES);
         if let Some((division, queues)) = found {
             let is_kept = |(known, at): &(Queues, Time)| {
                 !is_new && (now.since(*at) < WAYS_PERIOD || known.are_on_ways_as(&queues))
@@ -97,10 +107,20 @@ impl Trouble {
         is_new && (had_bars || self.has_bars())
     }
 
-    /// Measures for the `most` first of these `stops`, and for robots that set out from these `starts`.
-    pub(super) fn measure(&mut self, stops: &[Place], starts: impl Iterator<Item = Place>, most: usize) {
-        self.search_ways(stops, most);
-        let Some(floor) = &self.floor else { return };
+    /// Measures for the `most` first of these `stops`, and for robots that set out from these `starts`. Returns about how long
+    /// a usual core needs for that.
+    pub(super) fn measure(
+        &mut self,
+        stops: &[Place],
+        starts: impl Iterator<Item = Place>,
+        most: usize,
+    ) -> Duration {
+        let vertices = self.search_ways(stops, most);
+        let Some(floor) = &self.floor else {
+            return Duration::ZERO;
+        };
+        let mut places = stops.len();
+        let starts = starts.inspect(|_| places += 1);
         let queue = |stop: &Place| (*stop, floor.queues.metres([0, floor.wait_at(*stop)]));
         let queues = stops.iter().map(queue).filter(|(_, metres)| *metres > 0);
         let holdups = Holdups::new(Arc::new(self.table(floor, starts)), queues.take(most).collect());
@@ -108,11 +128,13 @@ impl Trouble {
         if holdups != self.holdups {
             self.holdups = holdups;
         }
+        VERTEX * vertices as u32 + PLACE * places as u32
     }
 
-    fn search_ways(&mut self, stops: &[Place], most: usize) {
+    /// Returns how many vertices it has searched.
+    fn search_ways(&mut self, stops: &[Place], most: usize) -> usize {
         let Some(floor) = self.floor.as_ref().filter(|floor| floor.holds_up_ways()) else {
-            return;
+            return 0;
         };
         // The next task may have a former stop again.
         let (mut known, was_stale) = (core::mem::take(&mut self.ways), !self.stale.is_empty());
@@ -121,7 +143,9 @@ impl Trouble {
             .copied()
             .filter(|stop| !stops.contains(stop))
             .collect();
-        let mut searches = (VERTICES / floor.division.vertex_count()).max(1);
+        let (vertices, least) = (floor.division.vertex_count(), usize::from(!self.has_divided));
+        let allowed = (VERTICES / vertices).max(least);
+        let mut searches = allowed;
         for &stop in stops.iter().chain(&former).take(most) {
             let mut ways = known.remove(&stop);
             if searches > 0 && (self.stale.remove(&stop) || ways.is_none()) {
@@ -136,6 +160,7 @@ impl Trouble {
         }
         self.stale.retain(|stop| self.ways.contains_key(stop));
         self.edition += u64::from(was_stale && self.stale.is_empty());
+        (allowed - searches) * vertices
     }
 
     fn table(&self, floor: &Surveyed, starts: impl Iterator<Item = Place>) -> WayTable {
