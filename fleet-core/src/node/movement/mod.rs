@@ -237,7 +237,7 @@ impl Parts<'_> {
                 obstacle.or_else(|| coordinator.condition(robot, queue, cx.now, cx.config))
             };
             let survey = leader.survey(&condition, cx);
-            leader.take_work();
+            cx.travel.charge(leader.take_work());
             if survey.is_some() || !leads {
                 coordinator.see_floor(survey, cx);
             }

@@ -35,7 +35,7 @@ impl Facts {
             let stops = chargers.chain(estimated.map(|(stop, _)| *stop)).chain(stops);
             let stops: Vec<Place> = stops.filter(|stop| seen.insert(*stop)).collect();
             let starts = self.members.iter().map(|(_, member)| self.sets_out_from(member));
-            trouble.measure(&stops, starts, most);
+            cx.travel.charge(trouble.measure(&stops, starts, most));
             self.trouble = trouble;
         }
         cx.travel.replace(self.trouble.holdups().cloned());
