@@ -34,6 +34,7 @@ pub(super) struct Core {
     /// `None` unless the node is busy.
     waiting: Option<Waiting>,
     longest: Duration,
+    total: Duration,
 }
 
 impl Core {
@@ -104,6 +105,12 @@ impl Sim {
             .max_by_key(|(_, pause)| *pause)
     }
 
+    /// Returns for how long `node` has computed in all, in simulated time.
+    pub fn computing_time(&self, node: NodeId) -> Duration {
+        let slot = self.index.get(&node);
+        slot.map_or(Duration::ZERO, |slot| self.slots[*slot].core.total)
+    }
+
     /// In a third of the storms, each node gets a core that is up to ten times as slow.
     pub(super) fn with_drawn_cores(mut self, seed: u64) -> Self {
         let drawn = scramble(seed ^ 0xc04e);
@@ -123,6 +130,7 @@ impl Sim {
         }
         let pause = Duration::from_nanos((work.as_nanos() as f64 * core.slowness) as u64);
         (core.done, core.longest) = (core.done.max(self.now) + pause, core.longest.max(pause));
+        core.total += pause;
         if core.waiting.is_none() && core.done >= self.now + NOTICED {
             core.waiting = Some(VecDeque::new());
             self.agenda.enter(core.done, SimEvent::Computed(slot));

@@ -116,6 +116,7 @@ impl Distributed {
         self.agenda.look_at(new);
         if !before.keys().copied().eq(claimed.clone()) {
             self.consensus.claim(claimed.collect());
+            self.window.see_plan(true);
             self.look_at_advised();
             self.agenda.stir(cx);
         }
@@ -210,6 +211,10 @@ impl Distributed {
             if self.bidding.takes_plan(cx) {
                 let plan = robot.plan(cx);
                 self.consensus.rebase(plan, &mut cx.travel);
+                self.window.see_plan(false);
+            }
+            if !self.measure(robot, cx) {
+                return self.agenda.think_by(now + AT_ONCE);
             }
         }
         let room = if self.holds_back { 0 } else { room };
@@ -223,6 +228,9 @@ impl Distributed {
             return self.agenda.think_by(now + AT_ONCE);
         }
         self.claim_what_is_settled(robot, cx);
+        if room > 0 && self.consensus.choices().next().is_none() && self.window.turn_page() {
+            self.agenda.stir(cx);
+        }
         let idle = room > 0 && self.bidding.claimed().is_empty() && self.consensus.choices().next().is_none();
         if room > 0 && robot.has_time_to_charge(cx.now.utc) && self.consensus.choices().next().is_none() {
             self.see_whether_it_starves(robot, cx);
@@ -232,6 +240,32 @@ impl Distributed {
             self.agenda.stir(cx);
         }
         self.agenda.think_by(self.bidding.next(now));
+    }
+
+    /// Measures the tasks that have come into the window. Returns `false` if some must wait for the next call.
+    fn measure(&mut self, robot: &mut dyn Robot, cx: &mut Context<'_>) -> bool {
+        for task in self
+            .window
+            .choose(&self.consensus, self.advice.tasks().unwrap_or_default())
+        {
+            if let Some(urgency) = self.consensus.urgency(task) {
+                self.consensus.open(task, urgency, None);
+            }
+        }
+        while let Some(task) = self.window.next_to_measure() {
+            let content = self.board.get(task).and_then(|post| post.content());
+            if let Some(((content, submitted), urgency)) = content.zip(self.consensus.urgency(task)) {
+                let (key, standing) = (robot.new_key(), self.bidding.standing(content, *submitted, cx));
+                // A task with one stop has no way of its own, but its price will ask for the way there.
+                cx.travel.expect(content.stops()[0].place);
+                self.consensus
+                    .open(task, urgency, robot.job(key, content, &standing, cx));
+            }
+            if cx.travel.is_spent() {
+                return false;
+            }
+        }
+        true
     }
 
     /// Whether a task that the robot claims is open under a later epoch.
@@ -267,14 +301,15 @@ impl Distributed {
                 let known = self.consensus.urgency(task);
                 if known.is_none() || urgency.is_some_and(|urgency| known != Some(urgency)) {
                     let standing = self.bidding.standing(&content, submitted, cx);
-                    cx.travel.expect(content.stops()[0].place);
-                    let key = robot.new_key();
-                    let job = robot.job(key, &content, &standing, cx);
                     self.consensus
-                        .open(task, urgency.unwrap_or(standing.urgency), job);
+                        .open(task, urgency.unwrap_or(standing.urgency), None);
+                    self.window.offer(&content);
                 }
             }
-            None => self.consensus.close(task),
+            None => {
+                self.consensus.close(task);
+                self.window.close(task);
+            }
         }
         self.consensus.bind(task, self.board.is_bound(task));
     }

@@ -24,6 +24,7 @@ mod neighbours;
 mod shortlist;
 mod talk;
 mod team;
+mod window;
 
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;
@@ -35,6 +36,7 @@ use board::{Board, Heard};
 use cells::Cells;
 use neighbours::Neighbours;
 use shortlist::Shortlist;
+use window::Window;
 
 use crate::allocate::consensus::{Consensus, Gossip};
 use crate::config::Config;
@@ -89,6 +91,7 @@ pub(crate) struct Distributed {
     /// What others told of tasks, until a witness on this node has been reminded of it.
     recalled: SortedMap<TaskId, Recalled>,
     bidding: Bidding,
+    window: Window,
     /// Signs given.
     number: u32,
     /// Those whom a sign named last; none if somebody has asked since.
@@ -132,6 +135,7 @@ impl Distributed {
             agenda: Agenda::new(),
             recalled: SortedMap::new(),
             bidding: Bidding::default(),
+            window: Window::default(),
             number: 0,
             named: None,
             next_sign: Time::ZERO,

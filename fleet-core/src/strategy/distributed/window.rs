@@ -1,0 +1,122 @@
+//! Which of many open tasks a robot measures and prices: those that it might take next.
+//!
+//! To price thousands of tasks in each heartbeat would keep a robot's core busy, and it would choose only a few of them.
+//! So it ranks them by urgency and by straight lines, which need no map, and prices the best ones.
+
+use alloc::vec::Vec;
+use core::cmp::Reverse;
+
+use ordered_float::OrderedFloat;
+
+use crate::allocate::consensus::Consensus;
+use crate::ids::TaskId;
+use crate::place::{Place, Point};
+use crate::sorted::{Sort, SortedMap, SortedSet};
+use crate::task::Task;
+
+/// A robot prices this many tasks. The first half are always the best ones, and the second half is one page of the rest.
+const SIZE: usize = 256;
+const PAGE: usize = SIZE / 2;
+
+/// Where a task begins, and the straight metres from there through its other stops.
+type Sketch = (Place, OrderedFloat<f64>);
+
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
+pub(super) struct Window {
+    /// All tasks that the robot may bid for.
+    open: SortedMap<TaskId, Sketch>,
+    /// Those that are in the window, and those of them that have yet to be measured.
+    inside: SortedSet<TaskId>,
+    unmeasured: SortedSet<TaskId>,
+    page: usize,
+    is_stale: bool,
+}
+
+impl Window {
+    /// The robot may bid for `task`, and has not measured it as it is now.
+    pub(super) fn offer(&mut self, task: &Task) {
+        let legs = task
+            .stops()
+            .windows(2)
+            .filter_map(|leg| Some(leg[0].place.point()?.distance(leg[1].place.point()?)));
+        self.close(task.id());
+        self.open
+            .insert(task.id(), (task.stops()[0].place, legs.sum::<f64>().into()));
+        self.is_stale = true;
+    }
+
+    pub(super) fn close(&mut self, task: TaskId) {
+        self.open.remove(&task);
+        self.inside.remove(&task);
+        self.unmeasured.remove(&task);
+    }
+
+    /// The robot has moved on, so other tasks may be the nearest. With `has_claimed`, it may be able to do others too.
+    pub(super) const fn see_plan(&mut self, has_claimed: bool) {
+        self.is_stale = true;
+        if has_claimed {
+            self.page = 0;
+        }
+    }
+
+    /// The robot has found nothing in the window, perhaps because it can carry none of these loads. Returns whether a
+    /// page follows that it has not seen since it began with the first.
+    pub(super) fn turn_page(&mut self) -> bool {
+        let page = (self.page + 1) % self.pages();
+        self.is_stale |= core::mem::replace(&mut self.page, page) != page;
+        page > 0
+    }
+
+    fn pages(&self) -> usize {
+        self.open.len().saturating_sub(PAGE).div_ceil(PAGE).max(1)
+    }
+
+    /// Chooses the tasks of the window anew, if that is due, and returns those that have left it. What the robot has
+    /// chosen or is `advised` to do stays inside.
+    pub(super) fn choose(&mut self, consensus: &Consensus, advised: &[TaskId]) -> Vec<TaskId> {
+        if !core::mem::take(&mut self.is_stale) || self.inside.len() == self.open.len() {
+            return Vec::new();
+        }
+        let mut wanted = self.best(consensus);
+        let kept = consensus
+            .choices()
+            .map(|choice| choice.task)
+            .chain(advised.iter().copied());
+        wanted.extend(kept.filter(|task| self.open.contains_key(task)));
+        let before = core::mem::replace(&mut self.inside, wanted);
+        self.unmeasured.retain(|task| self.inside.contains(task));
+        self.unmeasured.extend(self.inside.difference(&before));
+        before.difference(&self.inside).copied().collect()
+    }
+
+    fn best(&self, consensus: &Consensus) -> SortedSet<TaskId> {
+        let Some(plan) = consensus.plan().filter(|_| self.open.len() > SIZE) else {
+            return self.open.keys().copied().collect();
+        };
+        let ends = plan.visits().filter(|visit| visit.last).map(|visit| visit.place);
+        let ends: Vec<Point> = ends
+            .chain([plan.start().place])
+            .filter_map(Place::point)
+            .collect();
+        let rank = |(task, (first, metres)): (&TaskId, &Sketch)| {
+            let approaches = ends.iter().filter_map(|end| Some(end.distance(first.point()?)));
+            let metres = metres + approaches.reduce(f64::min).unwrap_or(0.0);
+            (Reverse(consensus.urgency(*task)), metres, *task)
+        };
+        let mut ranks: Vec<_> = self.open.iter().map(rank).collect();
+        ranks.order();
+        let (best, rest) = ranks.split_at(PAGE);
+        let page = rest
+            .chunks(PAGE)
+            .nth(self.page % self.pages())
+            .unwrap_or_default();
+        best.iter().chain(page).map(|(.., task)| *task).collect()
+    }
+
+    /// Returns a task of the window that is to be measured now.
+    pub(super) fn next_to_measure(&mut self) -> Option<TaskId> {
+        let task = *self.unmeasured.first()?;
+        self.unmeasured.remove(&task);
+        Some(task)
+    }
+}
