@@ -146,6 +146,7 @@ impl Node {
             self.see_gate(now, travel);
         }
         if self.takes_part() {
+            self.distributed.iter_mut().for_each(Distributed::handle_timeout);
             let is_unsure = self.gate.is_unsure();
             self.with(now, travel, |parts, cx| match is_unsure {
                 true => parts.expire(cx),

@@ -29,10 +29,10 @@ impl Node {
     ///
     /// You need not call this. A node does such work in slices of about 10 ms, and [`poll_timeout`](Self::poll_timeout)
     /// asks for the next call at once. If you have a thread to spare, [advance](Job::advance) the job there until it is
-    /// done, and pass it to [`handle_job`](Self::handle_job). The result is the same as that of the slices.
+    /// done, and pass it to [`handle_job`](Self::handle_job). The job comes to the same result as the slices.
     ///
-    /// Two jobs can be out at a time, and the fleet may wait for one of them. So advance them in turn. The node begins
-    /// anew if a job is not back within a minute.
+    /// Several jobs can be out at a time, and the fleet may wait for one of them, so advance them in turn. If a job is not
+    /// back within a minute, the node begins anew and does all further work in slices.
     pub fn take_job(&mut self) -> Option<Job> {
         let ticket = self.tickets + 1;
         let planning = self.coordinator.as_mut()?.lend_job(ticket)?;

@@ -5,8 +5,8 @@ use std::time::Duration;
 
 use fleet_core::sim::{Arrivals, Fingerprint, Happening, Observer, Setup, Sim};
 use fleet_core::{
-    Config, Event, NodeId, Phase, Priority, Robot, RobotId, RobotSpec, StopReason, Strategy, Task, TaskId,
-    Time,
+    Config, Event, Forfeit, NodeId, Phase, Priority, Robot, RobotId, RobotSpec, StopReason, Strategy, Task,
+    TaskId, Time,
 };
 
 use super::{Costly, order, place};
@@ -72,7 +72,7 @@ impl Observer for Watch {
             Event::RobotLost(_)
             | Event::WitnessSilent(_)
             | Event::Stop {
-                why: StopReason::LeaseLost,
+                why: StopReason::Lost(Forfeit::LeaseLost),
                 ..
             } => self.troubles.push((*event).clone()),
             _ => {}

@@ -135,12 +135,16 @@ fn a_recording_replays_whoever_has_done_the_jobs() {
 
 #[test]
 fn a_job_that_is_never_given_back_is_begun_anew() {
-    let (mut site, mut lost) = (Site::new(), None);
+    let (mut site, mut lost, mut lost_at) = (Site::new(), None, None);
     site.run(Duration::from_secs(59), |site| {
         lost = lost.take().or_else(|| site.chief.node_mut().take_job());
+        lost_at = lost_at.or(lost.as_ref().map(|_| site.now));
     });
     assert_eq!(site.awards.len(), 0);
-    site.run(Duration::from_secs(3), |_| {});
+    site.run(Duration::from_secs(3), |site| {
+        let is_overdue = site.now >= lost_at.unwrap() + Duration::from_secs(60);
+        assert!(!is_overdue || site.chief.node_mut().take_job().is_none());
+    });
     let awards = site.awards.clone();
     assert!(awards.len() >= 100, "{}", awards.len());
     let before = site.chief.node().clone();

@@ -17,8 +17,8 @@ use crate::SiteMap;
 /// The first distance from or to a place takes one search over the lanes and the corners of obstacles. A distance that was
 /// asked for before takes nanoseconds. Memory: up to 128 MiB for the distances between 4,096 places, and a budget for searches.
 ///
-/// On a large map without one-way lanes, an [estimate](Travel::estimate) searches only the surroundings of a place. What it keeps of them takes
-/// up to a quarter of that budget besides.
+/// On a large map without one-way lanes, an [estimate](Travel::estimate) searches only the surroundings of a place.
+/// The results of those searches take up to a quarter of that budget besides.
 pub struct MapTravel {
     map: SiteMap,
     cache: DistanceCache,

@@ -114,7 +114,7 @@ impl Bidder {
     /// Answers as many lots of `from` as fit into this call.
     fn price_lots(&mut self, from: NodeId, work: &mut Work, service: &Service, cx: &mut Context<'_>) {
         let mut numbers = Vec::new();
-        while numbers.is_empty() || !cx.travel.is_spent() {
+        while numbers.is_empty() || (numbers.len() < cx.config.limits.batch && !cx.travel.is_spent()) {
             let next = self
                 .unpriced
                 .range((from, 0)..=(from, u32::MAX))

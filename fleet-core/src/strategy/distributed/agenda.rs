@@ -6,6 +6,7 @@ use crate::ids::TaskId;
 use crate::message::Scope;
 use crate::sorted::{SortedMap, SortedSet};
 use crate::time::Time;
+use crate::travel::AT_ONCE;
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Agenda {
@@ -15,6 +16,8 @@ pub(super) struct Agenda {
     to_look_at: SortedSet<TaskId>,
     /// When to think and tell, if there is something to.
     due: Time,
+    /// When to go on with what did not fit into the last call.
+    unfinished: Time,
 }
 
 impl Agenda {
@@ -23,11 +26,25 @@ impl Agenda {
             to_tell: SortedMap::new(),
             to_look_at: SortedSet::new(),
             due: Time::NEVER,
+            unfinished: Time::NEVER,
         }
     }
 
     pub(super) const fn due(&self) -> Time {
         self.due
+    }
+
+    pub(super) fn next_timeout(&self) -> Time {
+        self.due.min(self.unfinished)
+    }
+
+    /// The node goes on thinking at its next timeout. If each frame paid for a slice, the frames would pile up.
+    pub(super) fn interrupt(&mut self, now: Time) {
+        self.unfinished = now + AT_ONCE;
+    }
+
+    pub(super) fn handle_timeout(&mut self) {
+        self.due = self.next_timeout();
     }
 
     /// The node thinks at `time`, or earlier.
@@ -42,7 +59,7 @@ impl Agenda {
 
     /// Nothing is due until the next news.
     pub(super) const fn calm(&mut self) {
-        self.due = Time::NEVER;
+        (self.due, self.unfinished) = (Time::NEVER, Time::NEVER);
     }
 
     pub(super) fn look_at(&mut self, tasks: impl IntoIterator<Item = TaskId>) {

@@ -23,7 +23,7 @@ use crate::sorted::SortedMap;
 use crate::standing::Standing;
 use crate::task::Task;
 use crate::time::{UtcTime, pause};
-use crate::travel::{AT_ONCE, HeldUp};
+use crate::travel::HeldUp;
 
 /// An idle robot with an empty battery looks at this many tasks before it believes that it must charge.
 const LOOKED_AT: usize = 16;
@@ -199,12 +199,13 @@ impl Distributed {
             self.look_at(task, robot, cx);
             if cx.travel.is_spent() {
                 self.agenda.look_at(tasks);
-                return self.agenda.think_by(now + AT_ONCE);
+                return self.agenda.interrupt(now);
             }
         }
         self.see_claims(robot, cx);
         // A new plan makes all prices unknown, so a choice that has begun is finished first.
-        if !self.consensus.is_interrupted() {
+        let was_interrupted = self.consensus.is_interrupted();
+        if !was_interrupted {
             if self.bidding.see_holdups(cx.travel.holdups()) {
                 self.consensus.remeasure(&mut cx.travel);
             }
@@ -214,7 +215,7 @@ impl Distributed {
                 self.window.see_plan(false);
             }
             if !self.measure(robot, cx) {
-                return self.agenda.think_by(now + AT_ONCE);
+                return self.agenda.interrupt(now);
             }
         }
         let room = if self.holds_back { 0 } else { room };
@@ -225,10 +226,11 @@ impl Distributed {
         self.consensus.set_bound(robot.waits_for_team());
         self.consensus.think_until(now, &mut cx.travel, HeldUp::is_spent);
         if self.consensus.is_interrupted() {
-            return self.agenda.think_by(now + AT_ONCE);
+            return self.agenda.interrupt(now);
         }
         self.claim_what_is_settled(robot, cx);
-        if room > 0 && self.consensus.choices().next().is_none() && self.window.turn_page() {
+        let finds_nothing = room > 0 && self.consensus.choices().next().is_none();
+        if (finds_nothing && self.window.turn_page(now, cx.config.reoffer)) || was_interrupted {
             self.agenda.stir(cx);
         }
         let idle = room > 0 && self.bidding.claimed().is_empty() && self.consensus.choices().next().is_none();

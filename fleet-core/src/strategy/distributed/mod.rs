@@ -153,9 +153,14 @@ impl Distributed {
         self.chooses || self.called
     }
 
+    /// Lets the next [`act`](Self::act) go on with an interrupted choice.
+    pub(crate) fn handle_timeout(&mut self) {
+        self.agenda.handle_timeout();
+    }
+
     pub(crate) fn next_timeout(&self) -> Time {
         match self.takes_part() {
-            true => self.next_sign.min(self.agenda.due()),
+            true => self.next_sign.min(self.agenda.next_timeout()),
             false => Time::NEVER,
         }
     }

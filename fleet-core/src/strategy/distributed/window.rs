@@ -5,6 +5,7 @@
 
 use alloc::vec::Vec;
 use core::cmp::Reverse;
+use core::time::Duration;
 
 use ordered_float::OrderedFloat;
 
@@ -13,6 +14,7 @@ use crate::ids::TaskId;
 use crate::place::{Place, Point};
 use crate::sorted::{Sort, SortedMap, SortedSet};
 use crate::task::Task;
+use crate::time::Time;
 
 /// A robot prices this many tasks. The first half are always the best ones, and the second half is one page of the rest.
 const SIZE: usize = 256;
@@ -29,6 +31,8 @@ pub(super) struct Window {
     inside: SortedSet<TaskId>,
     unmeasured: SortedSet<TaskId>,
     page: usize,
+    /// After it has seen all pages in vain, the robot stays on the first one until this time.
+    rests_until: Time,
     is_stale: bool,
 }
 
@@ -55,14 +59,20 @@ impl Window {
     pub(super) const fn see_plan(&mut self, has_claimed: bool) {
         self.is_stale = true;
         if has_claimed {
-            self.page = 0;
+            (self.page, self.rests_until) = (0, Time::ZERO);
         }
     }
 
     /// The robot has found nothing in the window, perhaps because it can carry none of these loads. Returns whether a
-    /// page follows that it has not seen since it began with the first.
-    pub(super) fn turn_page(&mut self) -> bool {
+    /// page follows that it has not seen since it began with the first. After the last page, it rests for `pause`.
+    pub(super) fn turn_page(&mut self, now: Time, pause: Duration) -> bool {
+        if now < self.rests_until {
+            return false;
+        }
         let page = (self.page + 1) % self.pages();
+        if page < self.page {
+            self.rests_until = now + pause;
+        }
         self.is_stale |= core::mem::replace(&mut self.page, page) != page;
         page > 0
     }
@@ -90,27 +100,29 @@ impl Window {
     }
 
     fn best(&self, consensus: &Consensus) -> SortedSet<TaskId> {
-        let Some(plan) = consensus.plan().filter(|_| self.open.len() > SIZE) else {
-            return self.open.keys().copied().collect();
-        };
-        let ends = plan.visits().filter(|visit| visit.last).map(|visit| visit.place);
-        let ends: Vec<Point> = ends
-            .chain([plan.start().place])
-            .filter_map(Place::point)
-            .collect();
-        let rank = |(task, (first, metres)): (&TaskId, &Sketch)| {
+        let plan = consensus.plan().filter(|_| self.open.len() > SIZE);
+        let ends = plan.into_iter().flat_map(|plan| {
+            let ends = plan.visits().filter(|visit| visit.last).map(|visit| visit.place);
+            ends.chain([plan.start().place])
+        });
+        let ends: Vec<Point> = ends.filter_map(Place::point).collect();
+        let (mut ranks, mut best) = (Vec::new(), SortedSet::new());
+        for (task, (first, metres)) in &self.open {
             let approaches = ends.iter().filter_map(|end| Some(end.distance(first.point()?)));
-            let metres = metres + approaches.reduce(f64::min).unwrap_or(0.0);
-            (Reverse(consensus.urgency(*task)), metres, *task)
-        };
-        let mut ranks: Vec<_> = self.open.iter().map(rank).collect();
+            match approaches.reduce(f64::min) {
+                Some(approach) => ranks.push((Reverse(consensus.urgency(*task)), metres + approach, *task)),
+                // Only the map knows how far a site is.
+                None => _ = best.insert(*task),
+            }
+        }
         ranks.order();
-        let (best, rest) = ranks.split_at(PAGE);
-        let page = rest
-            .chunks(PAGE)
-            .nth(self.page % self.pages())
-            .unwrap_or_default();
-        best.iter().chain(page).map(|(.., task)| *task).collect()
+        let mut pages = ranks.chunks(PAGE);
+        let pages = pages
+            .next()
+            .into_iter()
+            .chain(pages.nth(self.page % self.pages()));
+        best.extend(pages.flatten().map(|(.., task)| *task));
+        best
     }
 
     /// Returns a task of the window that is to be measured now.

@@ -65,6 +65,8 @@ pub(super) struct Horizon {
     limits: Limits,
     search: Search,
     revision: Option<(Box<Revision>, Running)>,
+    /// Whether a computation that was lent has not come back in time. The next one might not either, so none is lent.
+    lends_no_more: bool,
     /// When the plan was revised, until when only urgent tasks bring about another revision, and when the next one is.
     revised: Time,
     backoff_until: Time,
@@ -244,6 +246,8 @@ impl Horizon {
             self.search.stop();
             return true;
         }
+        let is_one_lost = self.running().any(|running| running.is_lost(now));
+        self.lends_no_more |= is_one_lost;
         if self
             .revision
             .take_if(|(_, running)| running.is_lost(now))
@@ -341,6 +345,9 @@ impl Horizon {
     }
 
     pub(super) fn lend(&mut self, ticket: u64) -> Option<Box<Planning>> {
+        if self.lends_no_more {
+            return None;
+        }
         self.running().find_map(|running| running.lend(ticket))
     }
 

@@ -127,8 +127,13 @@ impl Horizon {
         let (plan, size) = (&planning.plan, planning.plan.tasks().count());
         cx.travel.charge(LOOK * (6 * size) as u32);
         let mut routes = plan.routes();
+        // A robot may have been lost while the revision was computed.
+        let planned = routes.len();
+        routes.retain(|(robot, _)| work.has_robot(*robot));
+        let has_lost = routes.len() < planned;
         let (mended, has_unchecked) = self.limits.remove_closed_ways(&mut routes, work, facts, cx);
-        let has_more = (planning.has_more_homeless && facts.sells()) || has_unchecked || !mended.is_empty();
+        let has_more =
+            (planning.has_more_homeless && facts.sells()) || has_lost || has_unchecked || !mended.is_empty();
         self.search.stir(mended);
         self.pace = plan.pace().into();
         (self.plan, self.held) = (Plan::of(routes), revision.held);
@@ -176,12 +181,7 @@ impl Horizon {
             self.search.begin_draft(changed.iter().copied());
         }
         self.search.stir(changed);
-        let takes_part = |robot: &RobotId| {
-            work.robots
-                .binary_search_by_key(robot, |member| member.robot().id())
-                .is_ok()
-        };
-        self.search.keep_only(takes_part);
+        self.search.keep_only(|robot| work.has_robot(*robot));
 
         let new = self.search.count_new(new);
         let tasks = (10 * if self.search.is_draft() { size } else { new }).clamp(GROUP.0, GROUP.1);

@@ -32,6 +32,7 @@ pub(super) struct Pending {
     pub(super) running: Option<Running>,
     /// How many tasks and robots it has.
     pub(super) tasks: usize,
+    pub(super) is_draft: bool,
     pub(super) unsearched: SortedSet<RobotId>,
     /// The tasks that the scheduler may move, each with the robot that it was planned for.
     movable: SortedMap<TaskId, Option<RobotId>>,
@@ -60,6 +61,7 @@ impl Scheduler {
             .map(|one| one.task.id());
         let mut pending = Pending {
             running: None,
+            is_draft: effort.is_draft,
             tasks: snapshot.tasks.len() + snapshot.robots.len(),
             deadline: cx.now.time + self.patience.unwrap_or_default(),
             unsearched: unsearched.clone(),

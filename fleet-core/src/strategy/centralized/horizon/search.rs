@@ -135,8 +135,11 @@ impl Search {
             .pending
             .take_if(|pending| !self.scheduler.is_busy_with(pending, now))
         {
+            let is_of_draft = pending.is_draft;
             let unsearched = self.scheduler.finish(pending, routes);
-            self.draft.retain(|robot| unsearched.contains(robot));
+            if is_of_draft {
+                self.draft.retain(|robot| unsearched.contains(robot));
+            }
             self.stir(unsearched);
         }
     }

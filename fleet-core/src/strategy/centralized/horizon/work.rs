@@ -75,6 +75,12 @@ impl<'a> Work<'a> {
     pub(super) fn robot_ids(&self) -> impl Iterator<Item = RobotId> + '_ {
         self.robots.iter().map(|member| member.robot().id())
     }
+
+    pub(super) fn has_robot(&self, robot: RobotId) -> bool {
+        self.robots
+            .binary_search_by_key(&robot, |member| member.robot().id())
+            .is_ok()
+    }
 }
 
 impl Facts {
