@@ -3,10 +3,11 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use fleet_core::message::Forfeit;
 use fleet_core::sim::{Arrivals, Fingerprint, Happening, Observer, Setup, Sim};
 use fleet_core::{
-    Config, Event, Forfeit, NodeId, Phase, Priority, Robot, RobotId, RobotSpec, StopReason, Strategy, Task,
-    TaskId, Time,
+    Config, Event, NodeId, Phase, Priority, Robot, RobotId, RobotSpec, StopReason, Strategy, Task, TaskId,
+    Time,
 };
 
 use super::{Costly, order, place};

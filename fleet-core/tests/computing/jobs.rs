@@ -3,10 +3,11 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use fleet_core::message::KINDS;
 use fleet_core::node::Replay;
 use fleet_core::{
     Config, Driver, Euclidean, Event, MemoryNetwork, MemoryTransport, Node, NodeId, Robot, RobotId,
-    RobotSpec, Scheduling, TaskId, Time,
+    RobotSpec, Scheduling, TaskId, Time, Transport, wire,
 };
 
 use super::{Costly, orders, place};
@@ -130,6 +131,24 @@ fn a_recording_replays_whoever_has_done_the_jobs() {
                 .count()
                 >= 100
         );
+    }
+}
+
+#[test]
+fn a_robot_that_is_lost_during_a_revision_gets_no_awards() {
+    let (mut site, mut job) = (Site::new(), None);
+    site.run(Duration::from_secs(1), |site| {
+        job = job.take().or_else(|| site.chief.node_mut().take_job());
+    });
+    let mut lost = site.robots.pop().unwrap();
+    site.run(Duration::from_secs(20), |_| {});
+    site.chief
+        .node_mut()
+        .handle_job(site.now, job.unwrap(), &mut Euclidean);
+    site.run(Duration::from_secs(2), |_| {});
+    assert!(site.awards.len() >= 19, "{}", site.awards.len());
+    while let Some(incoming) = lost.transport_mut().recv() {
+        assert_ne!(wire::kind(&incoming.frame).map(|kind| KINDS[kind]), Some("award"));
     }
 }
 
