@@ -36,7 +36,7 @@ fn the_summary_names_the_longest_pause_which_grows_with_the_slowness() {
 
 #[test]
 fn a_wrong_slowness_is_refused_with_its_range() {
-    for (key, flags) in [("slow_cores = -1", &[][..]), ("", &["--slow-cores", "ten"])] {
+    for (key, flags) in [("slow_cores = 1001", &[][..]), ("", &["--slow-cores", "ten"])] {
         let ended = simulate("wrong-cores", key, flags);
         assert_ne!(ended.code, Some(0));
         assert!(

@@ -8,7 +8,7 @@ use crate::ids::NodeId;
 use crate::message::{Between, Heartbeat, Message};
 use crate::output::Output;
 use crate::stop_result::StopResult;
-use crate::strategy::{Coordinator, Distributed};
+use crate::strategy::Distributed;
 use crate::time::Time;
 use crate::travel::Travel;
 use crate::wire::{self, FrameError};
@@ -154,31 +154,6 @@ impl Node {
             });
         }
         self.finish_input(now, travel);
-    }
-
-    /// Returns when to call [`handle_timeout`](Self::handle_timeout) next. `None` if the node waits only for frames.
-    ///
-    /// Every call except [`poll_output`](Self::poll_output) may change this time.
-    pub fn poll_timeout(&self) -> Option<Time> {
-        let gate = self.gate.next_timeout();
-        if !self.takes_part() {
-            return gate;
-        }
-        let robot = self.robot.as_ref().map(|robot| robot.next_timeout(&self.config));
-        if self.gate.is_unsure() {
-            let leases = self.extensions.resources.next_of_requests();
-            return robot.into_iter().chain(gate).chain(leases).min();
-        }
-        let coordinator = self.coordinator.as_ref().and_then(Coordinator::next_timeout);
-        let distributed = self.distributed.as_ref().map(Distributed::next_timeout);
-        let regime = Some(self.next_regime).filter(|_| self.regime.number > 0);
-        let rotation = &self.extensions.rotation;
-        let rotation = rotation.rules.as_ref().map(|_| rotation.next_look);
-        [robot, coordinator, distributed, regime, gate, rotation]
-            .into_iter()
-            .flatten()
-            .chain(self.extensions.next_timeout())
-            .min()
     }
 
     /// Returns the next thing that the node wants done. After every other call, call this until it returns `None`.

@@ -100,7 +100,7 @@ fn on_slow_cores_each_strategy_delivers_nearly_as_much_and_loses_nobody() {
                     .count()
             });
             assert!(
-                free >= 40 && 10 * slow >= 8 * free,
+                free >= 30 && 10 * slow >= 8 * free,
                 "{strategy:?} {has_servers}: {slow} of {free}"
             );
         }

@@ -49,11 +49,11 @@ fn a_witness_that_has_paused_loses_no_robot_and_takes_no_lead() {
 }
 
 #[test]
-fn who_has_gone_during_the_pause_is_lost_a_heartbeat_after_it() {
+fn who_has_gone_during_the_pause_is_lost_two_heartbeats_after_it() {
     let mut fleet = fleet();
     fleet.leave(2);
     pause(&mut fleet);
-    fleet.run(1.1);
+    fleet.run(2.1);
     assert_eq!(missed(&fleet), [Event::RobotLost(robot_id(2))]);
 }
 

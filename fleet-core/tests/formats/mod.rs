@@ -21,6 +21,7 @@ pub(crate) fn recorded() -> Vec<(&'static str, Types)> {
     [
         (FIRST, include_str!("first.json")),
         ("facd32eb", include_str!("facd32eb.json")),
+        ("89a0a581", include_str!("89a0a581.json")),
     ]
     .into_iter()
     .map(read)

@@ -7,6 +7,7 @@ use std::time::Duration;
 use super::world::{DOCUMENT, Index, Input, RESOURCE, World, id};
 use crate::bandwidth::Limiter;
 use crate::ids::TaskId;
+use crate::node::pause::Pauses;
 use crate::node::{Node, Succession};
 use crate::output::Output;
 use crate::place::Place;
@@ -119,7 +120,11 @@ impl Machine {
                 self.node = start(self.index, self.node.boot + 1, &self.journal, world);
                 self.node.handle_timeout(now, travel);
             }
-            Input::Wait(_) => self.node.handle_timeout(now, travel),
+            Input::Wait(_) => {
+                // The node has run all this time, and has heard nobody. It has not stood still.
+                self.node.pauses = Pauses::default();
+                self.node.handle_timeout(now, travel);
+            }
         }
         self.finish(world)
     }
