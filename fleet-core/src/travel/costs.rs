@@ -16,8 +16,9 @@ pub struct Costs {
 impl Costs {
     /// Creates the costs of a map.
     ///
-    /// `place` is paid once for each place that a node has not asked about before, and `pair` once for the
-    /// [estimate](super::Travel::estimate) between two places. `path` is paid for each [path](super::Travel::path).
+    /// `place` is paid once for each place that a node has not asked about before, and `pair` for the first
+    /// [estimate](super::Travel::estimate) between two places. A later one counts for less, as if it came from a cache.
+    /// `path` is paid for each [path](super::Travel::path).
     pub const fn new(place: Duration, pair: Duration, path: Duration) -> Self {
         Costs { place, pair, path }
     }

@@ -29,7 +29,7 @@ const CHEAP_PAIR: u64 = 30;
 #[derive(Clone, Default, Debug)]
 pub(crate) struct Meter {
     nanoseconds: u64,
-    /// What was asked about before, and so costs nothing more.
+    /// What was asked about before, and so costs little or nothing.
     places: Known<16>,
     pairs: Known<19>,
 }
@@ -159,14 +159,12 @@ impl<T: Travel + ?Sized> Travel for Metered<'_, T> {
     #[inline]
     fn distance(&mut self, from: Place, to: Place) -> Option<f64> {
         self.meter.nanoseconds += USE_OF_DISTANCE;
-        if self.pair < CHEAP_PAIR
-            || self
-                .meter
-                .pairs
-                .learn(spread(hash(from).rotate_left(29) ^ hash(to)))
-        {
-            self.meter.nanoseconds += self.pair;
-        }
+        let pair = spread(hash(from).rotate_left(29) ^ hash(to));
+        self.meter.nanoseconds += match self.pair < CHEAP_PAIR || self.meter.pairs.learn(pair) {
+            true => self.pair,
+            // A map with costly pairs has a large cache, in which a look takes its time too.
+            false => self.pair / 2,
+        };
         self.expect(from);
         self.expect(to);
         self.map.estimate(from, to)
