@@ -129,15 +129,19 @@ impl Queues {
         narrow(u64::from(detour) + self.centimetres(seconds) / 100)
     }
 
-    /// For each vertex, what the barred lanes and the gates add to its quickest way to `goal`, but for the wait there. Nothing is
-    /// added where there is no way. It takes two searches of the roadmap.
-    pub(crate) fn added_to(&self, goal: u32, division: &Division) -> Vec<Added> {
-        let roadmap = &division.rules().roadmap;
+    /// For each vertex, the centimetres of its shortest way to `goal`, as if no lane were barred. It takes one search.
+    pub(crate) fn shortest_to(&self, goal: u32, division: &Division) -> Vec<Option<u64>> {
+        let ways = self.search(&division.rules().roadmap, goal, &|_, _| Some(0));
+        ways.into_iter().map(|way| Some(way?.0)).collect()
+    }
+
+    /// For each vertex, what the barred lanes and the gates add to its `shortest` way to `goal`, but for the wait there. Nothing
+    /// is added where there is no way. It takes one search.
+    pub(crate) fn added_to(&self, goal: u32, division: &Division, shortest: &[Option<u64>]) -> Vec<Added> {
         let wait = |number, lane: &Lane| (!division.bars(number)).then(|| self.on_lane(lane, goal));
-        let quickest = self.search(roadmap, goal, &wait);
-        let shortest = self.search(roadmap, goal, &|_, _| Some(0));
-        let added = |(quickest, shortest): (Option<Found>, Option<Found>)| {
-            let ((length, seconds), (least, _)) = quickest.zip(shortest)?;
+        let quickest = self.search(&division.rules().roadmap, goal, &wait);
+        let added = |(quickest, shortest): (Option<Found>, &Option<u64>)| {
+            let ((length, seconds), least) = quickest.zip(*shortest)?;
             Some([narrow((length - least + 50) / 100), seconds])
         };
         let all = quickest.into_iter().zip(shortest);

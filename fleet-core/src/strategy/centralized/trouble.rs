@@ -13,10 +13,10 @@ use crate::task::Stop;
 use crate::time::Time;
 use crate::travel::HeldUp;
 
-/// One call searches the ways from this many vertices, and to one stop at least. So the leader does not fall silent.
+/// One call searches the ways from this many vertices, and does half of one stop's work at least. So the leader does not fall silent.
 const VERTICES: usize = 50_000;
 /// What a usual core needs to search the ways from one vertex, and to look up a stop or a start.
-const VERTEX: Duration = Duration::from_nanos(400);
+const VERTEX: Duration = Duration::from_nanos(600);
 const PLACE: Duration = Duration::from_nanos(1300);
 
 /// Empty without traffic control, and at a witness that does not lead.
@@ -27,6 +27,8 @@ pub(super) struct Trouble {
     ways: SortedMap<Place, Arc<[Added]>>,
     /// The stops whose ways were searched with older queues.
     stale: SortedSet<Place>,
+    /// The shortest ways to the vertex whose search is half done.
+    shortest: Option<(u32, Vec<Option<u64>>)>,
     /// Counts the changes of the ways that robots should hear of at once.
     edition: u64,
     /// Whether the last survey has divided a large roadmap anew, which is enough work for one call.
@@ -79,6 +81,7 @@ impl Trouble {
     pub(super) fn see(&mut self, found: Option<(Arc<Division>, Queues)>, now: Time) -> bool {
         let (had_bars, before) = (self.has_bars(), self.floor.take());
         let is_new = before.as_ref().map(|it| &it.division) != found.as_ref().map(|(division, _)| division);
+        self.shortest.take_if(|_| is_new);
         self.has_divided = is_new
             && found
                 .as_ref()
@@ -144,23 +147,36 @@ impl Trouble {
             .filter(|stop| !stops.contains(stop))
             .collect();
         let (vertices, least) = (floor.division.vertex_count(), usize::from(!self.has_divided));
-        let allowed = (VERTICES / vertices).max(least);
+        let (queues, division) = (&floor.searched.0, &floor.division);
+        let allowed = (2 * (VERTICES / vertices)).max(least);
         let mut searches = allowed;
         for &stop in stops.iter().chain(&former).take(most) {
             let mut ways = known.remove(&stop);
-            if searches > 0 && (self.stale.remove(&stop) || ways.is_none()) {
+            // A stop takes two searches, and on a large roadmap the second one has to wait for the next call.
+            while searches > 0 && (self.stale.contains(&stop) || ways.is_none()) {
                 searches -= 1;
-                let found = floor
-                    .vertex_for(stop)
-                    .map(|goal| floor.searched.0.added_to(goal, &floor.division));
-                let found = found.filter(|found| found.iter().any(|added| *added != [0; 2]));
-                ways = Some(found.unwrap_or_default().into());
+                let found = match (floor.vertex_for(stop), self.shortest.take()) {
+                    (Some(goal), Some((its, shortest))) if its == goal => {
+                        queues.added_to(goal, division, &shortest)
+                    }
+                    (Some(goal), _) => {
+                        self.shortest = Some((goal, queues.shortest_to(goal, division)));
+                        continue;
+                    }
+                    (None, _) => {
+                        searches = searches.saturating_sub(1);
+                        Vec::new()
+                    }
+                };
+                let adds_some = found.iter().any(|added| *added != [0; 2]);
+                ways = Some(if adds_some { found } else { Vec::new() }.into());
+                self.stale.remove(&stop);
             }
             self.ways.extend(ways.map(|ways| (stop, ways)));
         }
         self.stale.retain(|stop| self.ways.contains_key(stop));
         self.edition += u64::from(was_stale && self.stale.is_empty());
-        (allowed - searches) * vertices
+        (allowed - searches) * vertices / 2
     }
 
     fn table(&self, floor: &Surveyed, starts: impl Iterator<Item = Place>) -> WayTable {
