@@ -155,7 +155,7 @@ pub(crate) struct Args {
 
     /// How many times as long the nodes take to compute as a fast core does. At 0, computing is free [default: the
     /// scenario's, or 1].
-    #[arg(long, value_name = "FACTOR", value_parser = slow_cores, help_heading = "Problem")]
+    #[arg(long, value_name = "FACTOR", value_parser = slow_cores, allow_negative_numbers = true, help_heading = "Problem")]
     pub(crate) slow_cores: Option<f64>,
 
     /// The size of the fleet, or several to sweep: 4,8,12 or 4..8 or 10..50:10 [default: the file's, else 20].

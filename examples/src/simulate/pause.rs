@@ -11,6 +11,8 @@ pub(super) struct LongestPause {
     node: String,
     /// In simulated seconds.
     seconds: f64,
+    #[serde(skip)]
+    is_too_long: bool,
 }
 
 impl LongestPause {
@@ -25,14 +27,19 @@ impl LongestPause {
         Some(LongestPause {
             node: nodes.find(|(id, _)| *id == node)?.1,
             seconds: pause.as_secs_f64(),
+            is_too_long: pause >= scenario.deployment.config.suspicion,
         })
     }
 
     pub(super) fn fact(&self) -> Fact {
         let millis = self.seconds * 1e3;
+        let warning = match self.is_too_long {
+            true => ": longer than timing.suspicion, so the others took it for lost",
+            false => "",
+        };
         Fact::new(
             "longest pause of a node",
-            format_args!("{millis:.1} ms, of {}", self.node),
+            format_args!("{millis:.1} ms, of {}{warning}", self.node),
         )
     }
 }

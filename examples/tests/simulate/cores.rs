@@ -31,12 +31,18 @@ fn the_summary_names_the_longest_pause_which_grows_with_the_slowness() {
     let ratio = slow["seconds"].as_f64().unwrap() / usual["seconds"].as_f64().unwrap();
     assert!((7.0..14.0).contains(&ratio), "{usual} {slow}");
     assert_eq!(pause("slow_cores = 10", &["--slow-cores", "0"]), Value::Null);
-    assert!(simulate("cores", "", &[]).out.contains("longest pause of a node"));
+    let [usual, slowest] =
+        ["", "slow_cores = 1000"].map(|key| simulate("cores", key, &["--duration", "60"]).out);
+    assert!(
+        usual.contains("longest pause of a node") && !usual.contains("suspicion"),
+        "{usual}"
+    );
+    assert!(slowest.contains("timing.suspicion"), "{slowest}");
 }
 
 #[test]
 fn a_wrong_slowness_is_refused_with_its_range() {
-    for (key, flags) in [("slow_cores = 1001", &[][..]), ("", &["--slow-cores", "ten"])] {
+    for (key, flags) in [("slow_cores = 1001", &[][..]), ("", &["--slow-cores", "-1"])] {
         let ended = simulate("wrong-cores", key, flags);
         assert_ne!(ended.code, Some(0));
         assert!(
