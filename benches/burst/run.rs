@@ -72,7 +72,7 @@ impl<C: Fn() -> Duration> Stopwatch<C> {
         };
         sim.run(Time::ZERO + (ORDERS_AT - Duration::from_micros(1)), &mut ());
         while watch.times.full_plan.is_none() {
-            let goes_on = sim.step(Time::from_secs(60), &mut watch);
+            let goes_on = sim.step(Time::from_secs(600), &mut watch);
             assert!(goes_on, "the robots hold only {} tasks", watch.held.len());
         }
         watch
@@ -82,7 +82,7 @@ impl<C: Fn() -> Duration> Stopwatch<C> {
 impl<C: Fn() -> Duration> Observer for Stopwatch<C> {
     fn observe(&mut self, _: Time, happening: &Happening<'_>) {
         match happening {
-            // Computing takes no simulated time, so a whole search can pass before the robot's answer arrives.
+            // An award counts when it is sent, because the leader goes on searching until the robot's answer arrives.
             Happening::Sent { frame, .. } if wire::kind(frame).is_some_and(|kind| KINDS[kind] == "award") => {
                 self.times.first_award.get_or_insert(self.times.total);
             }
