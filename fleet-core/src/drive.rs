@@ -201,8 +201,8 @@ impl<T: Transport, S: Storage> Driver<T, S> {
     }
 
     /// Handles the frames that have arrived, at most 1,024 of them, and the time that has passed. Then it sends the
-    /// frames of the node. A step computes for about 20 ms at most. If more is to be done, [`wake`](Self::wake) asks for the
-    /// next step at once.
+    /// frames of the node. A step computes for about 20 ms on a fast core, though traffic control on a large floor can
+    /// take longer. If more is to be done, [`wake`](Self::wake) asks for the next step at once.
     ///
     /// `now` is the time of the node's own monotonic clock. Pass the same map as `travel` in all calls.
     pub fn step(&mut self, now: Time, travel: &mut dyn Travel) {

@@ -134,10 +134,11 @@ impl Node {
     /// Tells the node that time has passed. Call this at the time that [`poll_timeout`](Self::poll_timeout) returns.
     ///
     /// An early call does nothing. A late call delays the work of the node, and also an [`Event::Stop`](crate::Event::Stop). But
-    /// [`permit`](Self::permit) is always up to date. After a call that is more than a heartbeat late, other nodes get a
-    /// heartbeat's time to be heard before they count as silent.
+    /// [`permit`](Self::permit) is always up to date. After a call that is more than a heartbeat late, other nodes get
+    /// two heartbeats to be heard before they count as silent.
     ///
-    /// A call computes for about 10 ms at most. If more is to be done, `poll_timeout` asks for the next call at once.
+    /// A call computes for about 10 ms on a fast core, though traffic control on a large floor can take longer. If more
+    /// is to be done, `poll_timeout` asks for the next call at once.
     pub fn handle_timeout(&mut self, now: Time, travel: &mut dyn Travel) {
         self.note(|| Input::Timeout(now));
         self.see_pause(now);

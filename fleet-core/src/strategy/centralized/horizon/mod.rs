@@ -222,7 +222,7 @@ impl Horizon {
 
     pub(super) fn next_timeout(&self) -> Option<Time> {
         let own = match &self.revision {
-            // The fleet waits for a revision, so it goes before a search.
+            // Robots get no awards from a revision until it ends, so the leader finishes it before it resumes a search.
             Some((_, running)) if running.is_here() => return Some(running.due()),
             Some((_, running)) => Some(running.due()),
             None => self.due,
