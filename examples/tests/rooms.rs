@@ -39,6 +39,7 @@ const LAYERS: &[(&str, &[&str])] = &[
             "domain/bid domain/bundle domain/condition domain/holdup domain/pricing domain/waiting",
             "message wire transport journal",
             "schedule urgency travel health bandwidth",
+            "computation",
             "resource",
             "allocate ledger",
             "config pattern agreement document_limits",

@@ -243,9 +243,10 @@ impl<T: Transport, S: Storage> Driver<T, S> {
     /// Returns the latest time for the next [`step`](Self::step), if no frame arrives before. `None` if the node waits
     /// only for frames.
     pub fn wake(&self) -> Option<Time> {
-        self.behind
-            .or(self.node.poll_timeout())
-            .filter(|_| !self.is_refused)
+        if self.is_refused {
+            return None;
+        }
+        self.behind.or(self.node.poll_timeout())
     }
 
     /// Returns the next event: something that the application must do or should know. `None` if there is none now.

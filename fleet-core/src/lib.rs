@@ -126,6 +126,7 @@ extern crate alloc;
 mod agreement;
 pub mod allocate;
 pub mod bandwidth;
+mod computation;
 mod config;
 mod context;
 mod document_limits;

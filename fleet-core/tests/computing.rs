@@ -3,6 +3,7 @@
 mod fleets;
 mod jobs;
 mod pauses;
+mod threads;
 
 use std::cell::Cell;
 use std::collections::BTreeSet;

@@ -12,7 +12,7 @@ use crate::run::{Allocator, Choices, ObjectiveChoice, Strategy, UrgencyChoice};
 use crate::scenario::TaskKind;
 use clap::{Parser, ValueEnum};
 use fleet_core::movement::PlannerSettings;
-use fleet_core::sim::{Fading, Topology};
+use fleet_core::sim::{Fading, Sim, Topology};
 use fleet_files::recurrence::Timestamp;
 
 const AFTER: &str = "\
@@ -420,8 +420,8 @@ fn slow_cores(text: &str) -> Result<f64, String> {
     let factor = text
         .parse()
         .ok()
-        .filter(|factor| (0.0..=1_000.0).contains(factor));
-    factor.ok_or_else(|| "must be a number from 0 to 1000, such as 10".to_owned())
+        .filter(|factor| (0.0..=Sim::MAX_SLOWNESS).contains(factor));
+    factor.ok_or_else(|| format!("must be a number from 0 to {}, such as 10", Sim::MAX_SLOWNESS))
 }
 
 fn share(text: &str) -> Result<f64, String> {

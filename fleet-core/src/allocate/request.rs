@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 
 use super::replan::{Effort, Planning, Routes, Snapshot};
 use super::search::Budget;
+use crate::computation::Computation;
 use crate::holdup::Holdups;
 use crate::ids::RobotId;
 use crate::invalid::{Invalid, Problem};

@@ -19,8 +19,9 @@ use crate::task::Task;
 /// Return it from [`Body::pricing`](crate::Body::pricing), or give it to [`Node::set_pricing`](crate::Node::set_pricing).
 /// It counts under all strategies, because the leader asks the robot before it plans. [`PriceList`] is a ready one.
 ///
-/// The node waits for each call, and answers no heartbeat meanwhile. It may ask for one task many times, and the answers
-/// may change. A wrong answer costs only time: it never gives a task to two robots.
+/// The node waits for each call, and answers no heartbeat meanwhile. It may ask for one task many times, also from the
+/// thread of a [job](crate::node::Job), and the answers may change.
+/// A wrong answer costs only time: it never gives a task to two robots.
 ///
 /// # Example
 /// ```

@@ -9,6 +9,7 @@ use super::roadmap::{Floor, Line, Roadmap, discs_overlap};
 use super::rules::Rules;
 use super::table::{Base, Position};
 use super::zones::Zones;
+use crate::computation::Slicer;
 use crate::place::Point;
 use crate::sorted::{Sort, SortedMap, SortedSet};
 
@@ -32,7 +33,7 @@ pub(super) struct Rights {
     pub(super) types: Vec<usize>,
 }
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(super) struct Kinds {
     pub(super) rules: Rules,
     pub(super) zones: Arc<Zones>,
@@ -45,7 +46,7 @@ pub(super) struct Kinds {
     builds: SortedMap<Build, Option<u8>>,
 }
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 struct Kind {
     size: u8,
     rights: Rights,
@@ -71,6 +72,14 @@ impl Kinds {
         }
     }
 
+    /// The same kinds under `rules` that differ only in their stations and parking places.
+    pub(super) fn with_rules(&self, rules: Rules) -> Self {
+        Kinds {
+            rules,
+            ..self.clone()
+        }
+    }
+
     /// Whether robots of this build are of the first kind.
     pub(super) fn is_plain(&self, build: &Build) -> bool {
         build.rights == Rights::default() && build.radius <= self.rules.plain_radius()
@@ -82,20 +91,17 @@ impl Kinds {
     }
 
     /// The kinds for a fleet with these `builds`, beside the plain one. A new size takes as long as the conflicts of a roadmap.
-    pub(super) fn with(&self, builds: SortedSet<Build>) -> Self {
+    pub(super) async fn with(&self, builds: SortedSet<Build>, slicer: &mut Slicer) -> Self {
         let mut next = Kinds::new(self.rules.clone(), self.zones.clone());
         let plain = self.rules.plain_radius();
-        for radius in size_classes(
-            builds
-                .iter()
-                .map(|build| build.radius)
-                .filter(|radius| *radius > plain),
-        ) {
-            let with_each = next.radii.iter().chain([&radius]);
-            let roadmaps: Option<Vec<Roadmap>> = with_each
-                .map(|other| self.roadmap_for((radius + other) / 2.0))
-                .collect();
-            let Some(roadmaps) = roadmaps else { break };
+        let larger = builds
+            .iter()
+            .map(|build| build.radius)
+            .filter(|radius| *radius > plain);
+        for radius in size_classes(larger.collect()) {
+            let Some(roadmaps) = self.roadmaps_for(radius, &next.radii, slicer).await else {
+                break;
+            };
             next.mix.roadmaps.extend(roadmaps);
             next.radii.push(radius);
         }
@@ -105,11 +111,21 @@ impl Kinds {
                 .radii
                 .iter()
                 .position(|radius| metres <= *radius || build.radius <= plain);
-            let kind = size.and_then(|size| next.add(size as u8, &build.rights));
+            let kind = match size {
+                Some(size) => next.add(size as u8, &build.rights, slicer).await,
+                None => None,
+            };
             next.builds.insert(build, kind);
         }
-        for kind in (0..next.kinds.len()).filter(|_| !next.builds.is_empty()) {
-            next.kinds[kind].parts = parts(&next.rules.roadmap, next.lanes_of(kind as u8, None));
+        if !next.builds.is_empty() {
+            for kind in 0..next.kinds.len() {
+                let parts = next
+                    .rules
+                    .roadmap
+                    .parts(next.lanes_of(kind as u8, None), slicer)
+                    .await;
+                next.kinds[kind].parts = with_sizes(parts);
+            }
         }
         next
     }
@@ -130,18 +146,24 @@ impl Kinds {
         *own != self.rules.with_load(own, None)
     }
 
-    /// `None` if such discs have too many conflicts.
-    fn roadmap_for(&self, radius: f64) -> Option<Roadmap> {
-        let known = self
-            .mix
-            .roadmaps
-            .iter()
-            .find(|roadmap| roadmap.radius() == radius);
-        known.cloned().or_else(|| self.zones.planned_for(radius).ok())
+    /// The roadmaps between a disc of `radius` and each of the `smaller` ones, and then another of its own size. `None` if such
+    /// discs have too many conflicts.
+    async fn roadmaps_for(&self, radius: f64, smaller: &[f64], slicer: &mut Slicer) -> Option<Vec<Roadmap>> {
+        let mut roadmaps = Vec::new();
+        for other in [smaller, &[radius]].concat() {
+            let mean = (radius + other) / 2.0;
+            roadmaps.push(
+                match self.mix.roadmaps.iter().find(|known| known.radius() == mean) {
+                    Some(known) => known.clone(),
+                    None => self.zones.planned_for(mean, slicer).await.ok()?,
+                },
+            );
+        }
+        Some(roadmaps)
     }
 
     /// Returns the number of this kind, unless there are too many.
-    fn add(&mut self, size: u8, rights: &Rights) -> Option<u8> {
+    async fn add(&mut self, size: u8, rights: &Rights, slicer: &mut Slicer) -> Option<u8> {
         let known = self
             .kinds
             .iter()
@@ -150,19 +172,19 @@ impl Kinds {
             return known.map(|kind| kind as u8);
         }
         let (rules, roadmap, radius) = (&self.rules, &self.rules.roadmap, self.radii[usize::from(size)]);
-        let is_shut = |lane: &u32| {
-            (size > 0 && rules.is_too_narrow(*lane, radius)) || !rules.is_for(*lane, &rights.types)
-        };
-        let entrances = rights
-            .forbidden
-            .iter()
-            .flat_map(|zone| &self.zones.all[*zone].entrances);
+        let mut shut = Vec::new();
+        for lane in 0..roadmap.lane_count() as u32 {
+            if (size > 0 && rules.is_too_narrow(lane, radius)) || !rules.is_for(lane, &rights.types) {
+                shut.push(lane);
+            }
+            slicer.count(1, 50).await;
+        }
+        for zone in &rights.forbidden {
+            shut.extend(&self.zones.all[*zone].entrances);
+        }
         let number = self.kinds.len() as u8;
         self.mix.shut.resize(roadmap.lane_count(), 0);
-        for lane in (0..roadmap.lane_count() as u32)
-            .filter(is_shut)
-            .chain(entrances.copied())
-        {
+        for lane in shut {
             // The planner does not see the lanes within a hub, so such a robot must stay out of all of it.
             let planned = self.zones.planned.lane(lane);
             let into_hub = self.zones.planned.lanes_to(planned.to).iter();
@@ -181,8 +203,12 @@ impl Kinds {
         Some(number)
     }
 
+    /// `None` if the planner cannot move such robots, also because these kinds were not made for them.
     pub(super) fn of(&self, build: &Build) -> Option<u8> {
-        self.builds.get(build).copied().unwrap_or(Some(0))
+        match self.is_plain(build) {
+            true => Some(0),
+            false => *self.builds.get(build)?,
+        }
     }
 
     /// The radius with which robots of this kind are planned.
@@ -306,17 +332,21 @@ impl Kinds {
 }
 
 /// The radii of the classes for robots that are larger than the roadmap's, in metres. Of two that are alike, the larger stands for both.
-fn size_classes(radii: impl Iterator<Item = u32>) -> impl Iterator<Item = f64> {
-    let mut radii: Vec<u32> = radii.collect::<SortedSet<u32>>().into_iter().collect();
+fn size_classes(radii: SortedSet<u32>) -> Vec<f64> {
+    let mut radii = Vec::from_iter(radii);
     while radii.len() >= SIZES {
         let nearest = (0..radii.len() - 1).min_by_key(|k| radii[k + 1] - radii[*k]);
         radii.remove(nearest.unwrap_or(0));
     }
-    radii.into_iter().map(|micrometres| f64::from(micrometres) / 1e6)
+    radii
+        .into_iter()
+        .map(|micrometres| f64::from(micrometres) / 1e6)
+        .collect()
 }
 
-fn parts(roadmap: &Roadmap, is_open: impl Fn(u32) -> bool) -> Vec<(u32, u32)> {
-    let (parts, mut sizes) = (roadmap.parts(is_open), vec![0; roadmap.vertex_count()]);
+/// Adds to the part of each vertex how many vertices that part has.
+fn with_sizes(parts: Vec<u32>) -> Vec<(u32, u32)> {
+    let mut sizes = vec![0; parts.len()];
     parts.iter().for_each(|part| sizes[*part as usize] += 1);
     parts
         .into_iter()

@@ -10,6 +10,7 @@ use super::footprint::{Footprint, Size, metres};
 use super::roadmap::{Floor, Line, Roadmap, along, is_on};
 use super::walls::Walls;
 use crate::ability::{Abilities, Ability};
+use crate::computation::{Slicer, at_once};
 use crate::invalid::{Invalid, Problem, in_range};
 use crate::ledger::fingerprint;
 use crate::place::{Place, Point};
@@ -460,6 +461,24 @@ impl Rules {
         lanes
     }
 
+    /// All floor that comes within this many `metres` of `region`, and some more. A lane may be named twice.
+    pub(super) fn floor_around(&self, region: Region, metres: f64) -> impl Iterator<Item = Floor> {
+        let roadmap = &self.roadmap;
+        roadmap
+            .vertices_in(region.grown(metres + self.longest_lane))
+            .flat_map(move |vertex| {
+                // A ride can begin anywhere.
+                let rides = roadmap
+                    .lanes_to(vertex)
+                    .iter()
+                    .filter(|lane| roadmap.lane(**lane).by_lift);
+                let lanes = roadmap.lanes_from(vertex).iter().chain(rides);
+                lanes
+                    .map(|lane| Floor::Lane(*lane))
+                    .chain([Floor::Vertex(vertex)])
+            })
+    }
+
     /// The micrometres that a robot of this `size` holds around its line. They are rounded down, so that robots which only
     /// touch for the planner do the same in the table.
     pub(super) fn radius_for(&self, size: Size) -> u32 {
@@ -484,7 +503,7 @@ impl Rules {
         let is_plain = self.radius_for(footprint.size) <= self.plain_radius();
         let radius = self.room_of(footprint).max(self.roadmap.radius());
         let fits = |lane: u32| is_plain || !self.is_too_narrow(lane, radius);
-        let parts = self.roadmap.parts(fits);
+        let parts = at_once(self.roadmap.parts(fits, &mut Slicer::default()));
         let mut sizes = alloc::vec![0_u32; parts.len()];
         parts.iter().for_each(|part| sizes[*part as usize] += 1);
         let main = (0..parts.len() as u32).max_by_key(|part| sizes[*part as usize]);

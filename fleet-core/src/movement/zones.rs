@@ -6,12 +6,16 @@ use alloc::vec::Vec;
 
 use super::roadmap::{Floor, Line, Roadmap, distance_to, reaches};
 use super::rules::Rules;
+use crate::computation::Slicer;
 use crate::invalid::Invalid;
 use crate::resource::{Kind, Region, Resource};
 use crate::sorted::{Sort, SortedMap};
 
 /// A line is in a lift if it comes within this many metres of a stop. Two places can be a micrometre apart.
 const AT_LIFT: f64 = 1e-7;
+
+/// The nanoseconds that it takes to see whether a piece of floor is in a zone.
+const FLOOR: u64 = 50;
 
 #[derive(Clone, Debug)]
 pub(super) struct Zones {
@@ -41,18 +45,29 @@ pub(super) struct Zone {
 }
 
 impl Zone {
-    fn new(areas: Vec<Region>, margin: f64, capacity: u32, roadmap: &Roadmap) -> Self {
-        let mut zone = Zone {
+    /// A zone whose floor has yet to be found.
+    const fn new(areas: Vec<Region>, margin: f64, capacity: u32) -> Self {
+        Zone {
             areas,
             margin,
             capacity: capacity as usize,
             restricted: None,
             floor: Vec::new(),
             entrances: Vec::new(),
-        };
-        let is_in = |floor: &Floor| roadmap.lines(*floor).any(|line| zone.is_touched(line));
-        zone.floor = roadmap.floors().filter(is_in).collect();
-        zone
+        }
+    }
+
+    /// The floor that the zone touches, in order.
+    fn find_floor(&self, rules: &Rules) -> Vec<Floor> {
+        let near = self
+            .areas
+            .iter()
+            .flat_map(|area| rules.floor_around(*area, self.margin));
+        let is_in = |floor: &Floor| rules.roadmap.lines(*floor).any(|line| self.is_touched(line));
+        let mut floor: Vec<Floor> = near.filter(is_in).collect();
+        floor.order();
+        floor.dedup();
+        floor
     }
 
     pub(super) fn is_touched(&self, line: Line) -> bool {
@@ -101,20 +116,27 @@ impl Zone {
 }
 
 impl Zones {
+    /// Checks that [`apply`](Self::apply) will succeed, which takes far longer.
+    pub(super) fn check(rules: &Rules, resources: &[Resource]) -> Result<(), Invalid> {
+        let for_one = all_zones(rules, resources)
+            .into_iter()
+            .filter(|zone| !zone.is_shared());
+        Roadmap::check_zones(for_one.map(|zone| zone.find_floor(rules).len()))
+    }
+
     /// Finds the zones, and lets the roadmap of `rules` keep robots apart in those for one. Idle robots leave all of them.
-    pub(super) fn apply(rules: &mut Rules, resources: &[Resource]) -> Result<Self, Invalid> {
-        let (plain, mut all) = (rules.roadmap.clone(), Vec::new());
-        for stops in plain.lifts() {
-            let areas = stops
-                .iter()
-                .map(|stop| Region::between(plain.point(*stop), plain.point(*stop)));
-            all.push(Zone::new(areas.collect(), AT_LIFT, 1, &plain));
-        }
-        for areas in &rules.exclusive {
-            all.push(Zone::new(areas.to_vec(), rules.tolerance, 1, &plain));
-        }
-        for resource in resources {
-            all.extend(zones_of(resource, rules));
+    pub(super) async fn apply(
+        rules: &mut Rules,
+        resources: &[Resource],
+        slicer: &mut Slicer,
+    ) -> Result<Self, Invalid> {
+        let (plain, mut all) = (rules.roadmap.clone(), all_zones(rules, resources));
+        slicer.count(plain.vertex_count(), FLOOR).await;
+        for zone in &mut all {
+            zone.floor = zone.find_floor(rules);
+            slicer
+                .count(100 * zone.areas.len() + zone.floor.len(), FLOOR)
+                .await;
         }
         let mut zones = Zones {
             all,
@@ -134,14 +156,21 @@ impl Zones {
             zone.floor.dedup();
             let begins_outside = |lane: &u32| !zone.has(Floor::Vertex(zones.plain.lane(*lane).from));
             zone.entrances = zone.lanes().filter(begins_outside).collect();
+            let doors = if zone.is_shared() {
+                single.iter().map(Vec::len).sum()
+            } else {
+                0
+            };
+            slicer.count(zone.floor.len() + doors, FLOOR).await;
         }
         zones.add_stations(rules);
         if !single.is_empty() {
             let for_one = zones.all.iter().filter(|zone| !zone.is_shared());
             zones.inside = for_one.flat_map(Zone::vertices).collect();
             zones.inside.order();
-            (rules.roadmap, zones.hubs) = (zones.plain.with_zones(&single)?, zones.plain.hubs(&single));
-            zones.planned = rules.roadmap.contracted(&zones.hubs);
+            rules.roadmap = zones.plain.with_zones(&single, slicer).await?;
+            zones.hubs = zones.plain.hubs(&single, slicer).await;
+            zones.planned = rules.roadmap.contracted(&zones.hubs, slicer).await;
         }
         Ok(zones)
     }
@@ -160,12 +189,13 @@ impl Zones {
     }
 
     /// The planner's roadmap with the conflicts of discs of another `radius`.
-    pub(super) fn planned_for(&self, radius: f64) -> Result<Roadmap, Invalid> {
-        let plain = self.plain.with_radius(radius)?;
-        match self.hubs.is_empty() {
-            true => Ok(plain),
-            false => Ok(plain.with_zones(&self.exclusive_floors())?.contracted(&self.hubs)),
+    pub(super) async fn planned_for(&self, radius: f64, slicer: &mut Slicer) -> Result<Roadmap, Invalid> {
+        let plain = self.plain.with_radius(radius, slicer).await?;
+        if self.hubs.is_empty() {
+            return Ok(plain);
         }
+        let with_zones = plain.with_zones(&self.exclusive_floors(), slicer).await?;
+        Ok(with_zones.contracted(&self.hubs, slicer).await)
     }
 
     /// Whether a robot on `line` is in any zone.
@@ -196,11 +226,15 @@ impl Zones {
     }
 
     /// The same for all floor of the roadmap that is in a zone.
-    pub(super) fn by_floor(&self) -> SortedMap<Floor, Vec<(u32, bool)>> {
-        let floors = self.all.iter().flat_map(|zone| &zone.floor);
-        floors
-            .map(|floor| (*floor, self.on(self.plain.lines(*floor))))
-            .collect()
+    pub(super) async fn by_floor(&self, slicer: &mut Slicer) -> SortedMap<Floor, Vec<(u32, bool)>> {
+        let mut by_floor = SortedMap::new();
+        for zone in &self.all {
+            for floor in &zone.floor {
+                by_floor.insert(*floor, self.on(self.plain.lines(*floor)));
+                slicer.count(4 + self.all.len() / 4, FLOOR).await;
+            }
+        }
+        by_floor
     }
 
     /// The lanes from one vertex to another of the same hub, without leaving it. `None` if each way has a barred lane.
@@ -227,6 +261,19 @@ impl Zones {
     }
 }
 
+/// The zones of the lifts, of the rules and of the resources, without their floor.
+fn all_zones(rules: &Rules, resources: &[Resource]) -> Vec<Zone> {
+    let at = |stop: &u32| Region::between(rules.roadmap.point(*stop), rules.roadmap.point(*stop));
+    let lifts = rules.roadmap.lifts().into_iter();
+    let lifts = lifts.map(|stops| Zone::new(stops.iter().map(at).collect(), AT_LIFT, 1));
+    let exclusive = rules
+        .exclusive
+        .iter()
+        .map(|areas| Zone::new(areas.to_vec(), rules.tolerance, 1));
+    let of_resources = resources.iter().flat_map(|resource| zones_of(resource, rules));
+    lifts.chain(exclusive).chain(of_resources).collect()
+}
+
 /// The zones of a resource. If it has a slot for each of its stops, these are zones of their own.
 fn zones_of(resource: &Resource, rules: &Rules) -> impl Iterator<Item = Zone> {
     let has_own_slots = resource.regions.is_empty() && resource.capacity as usize >= resource.stops.len();
@@ -241,6 +288,6 @@ fn zones_of(resource: &Resource, rules: &Rules) -> impl Iterator<Item = Zone> {
     };
     areas.into_iter().map(move |areas| Zone {
         restricted: (!resource.users.is_empty()).then(|| resource.clone()),
-        ..Zone::new(areas, rules.tolerance, capacity, &rules.roadmap)
+        ..Zone::new(areas, rules.tolerance, capacity)
     })
 }

@@ -8,7 +8,7 @@ use crate::ids::NodeId;
 use crate::message::{Between, Heartbeat, Message};
 use crate::output::Output;
 use crate::stop_result::StopResult;
-use crate::strategy::Distributed;
+
 use crate::time::Time;
 use crate::travel::Travel;
 use crate::wire::{self, FrameError};
@@ -141,13 +141,16 @@ impl Node {
     /// is to be done, `poll_timeout` asks for the next call at once.
     pub fn handle_timeout(&mut self, now: Time, travel: &mut dyn Travel) {
         self.note(|| Input::Timeout(now));
+        self.loans.see_time(now);
         self.see_pause(now);
         self.see_absence(now, false);
         if self.gate.is_due(now) {
             self.see_gate(now, travel);
         }
         if self.takes_part() {
-            self.distributed.iter_mut().for_each(Distributed::handle_timeout);
+            if let Some(distributed) = &mut self.distributed {
+                distributed.handle_timeout(now);
+            }
             let is_unsure = self.gate.is_unsure();
             self.with(now, travel, |parts, cx| match is_unsure {
                 true => parts.expire(cx),

@@ -4,23 +4,51 @@ use alloc::boxed::Box;
 
 use super::Node;
 use super::recording::Input;
-use crate::allocate::Planning;
+use crate::computation::{Computation, Lendable};
+use crate::sorted::SortedMap;
 use crate::time::Time;
-use crate::travel::Travel;
+use crate::travel::{HeldUp, Meter, Travel};
 
-/// A long computation of a node, such as the search for a better plan, which another thread can do.
+/// A long computation of a node, which another thread can do: a plan, a robot's bids or its choice of tasks, the search
+/// for a way out of a jam, or the preparation of a roadmap.
 ///
 /// A job owns everything that it reads except the map. [`Node::take_job`] returns one.
 #[derive(Clone, Debug)]
 pub struct Job {
     pub(super) ticket: u64,
-    planning: Box<Planning>,
+    computation: Box<dyn Computation>,
+    meter: Meter,
+    is_done: bool,
 }
 
 impl Job {
     /// Computes for about 10 ms, and returns whether the job is done. `travel` must give the answers of the node's map.
     pub fn advance(&mut self, travel: &mut dyn Travel) -> bool {
-        self.planning.advance_on(travel)
+        if !self.is_done {
+            self.is_done = self
+                .computation
+                .advance(&mut HeldUp::new(travel, &mut self.meter, None));
+        }
+        self.is_done
+    }
+}
+
+/// The jobs that the caller has taken.
+#[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
+pub(super) struct Loans {
+    last_ticket: u64,
+    /// By ticket: until when each job that has not come back is awaited.
+    deadlines: SortedMap<u64, Time>,
+    /// Whether one has not come back in time. The next one might not either, so the node lends no more.
+    has_lost_one: bool,
+}
+
+impl Loans {
+    pub(super) fn see_time(&mut self, now: Time) {
+        if self.deadlines.values().any(|deadline| *deadline <= now) {
+            self.deadlines.clear();
+            self.has_lost_one = true;
+        }
     }
 }
 
@@ -34,22 +62,40 @@ impl Node {
     /// Several jobs can be out at a time, and the fleet may wait for one of them, so advance them in turn. If a job is not
     /// back within a minute, the node begins anew and does all further work in slices.
     pub fn take_job(&mut self) -> Option<Job> {
-        let ticket = self.tickets + 1;
-        let planning = self.coordinator.as_mut()?.lend_job(ticket)?;
-        self.tickets = ticket;
+        if self.loans.has_lost_one {
+            return None;
+        }
+        let ticket = self.loans.last_ticket + 1;
+        let (computation, deadline) = self.computations().find_map(|running| running.lend(ticket))?;
+        self.loans.last_ticket = ticket;
+        self.loans.deadlines.insert(ticket, deadline);
         self.note(|| Input::JobTaken);
-        Some(Job { ticket, planning })
+        Some(Job {
+            ticket,
+            computation,
+            meter: Meter::default(),
+            is_done: false,
+        })
     }
 
     /// Gives the node a job back. The node uses the result in its next [`handle_timeout`](Self::handle_timeout), as far as
     /// it still fits what has happened since.
     ///
-    /// If the job is not done, this call does all the rest of it.
+    /// If the job is not done, and the node still needs it, this call does all the rest of it.
     pub fn handle_job(&mut self, now: Time, mut job: Job, travel: &mut dyn Travel) {
         self.note(|| Input::JobDone(now, job.ticket));
-        job.planning.finish(travel);
-        if let Some(coordinator) = &mut self.coordinator {
-            coordinator.take_job_back(job.ticket, job.planning, now);
+        self.loans.deadlines.remove(&job.ticket);
+        if let Some(running) = self.computations().find(|running| running.awaits(job.ticket)) {
+            while !job.advance(travel) {}
+            running.take_back(job.computation, now);
         }
+    }
+
+    fn computations(&mut self) -> impl Iterator<Item = &mut dyn Lendable> {
+        let plans = self.coordinator.iter_mut().flat_map(|it| it.computations());
+        let bids = self.robot.iter_mut().map(|it| it.computation());
+        let choice = self.distributed.iter_mut().map(|it| it.computation());
+        let traffic = self.extensions.movement.computations();
+        plans.chain(bids).chain(choice).chain(traffic)
     }
 }

@@ -191,8 +191,7 @@ pub struct Node {
     recorder: Option<Recorder>,
     pauses: pause::Pauses,
     meter: Meter,
-    /// How many jobs were taken out.
-    tickets: u64,
+    loans: jobs::Loans,
 }
 
 impl Node {
@@ -366,7 +365,7 @@ impl Node {
             recorder: None,
             pauses: pause::Pauses::default(),
             meter: Meter::default(),
-            tickets: 0,
+            loans: jobs::Loans::default(),
         })
     }
 

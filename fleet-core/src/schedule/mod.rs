@@ -31,6 +31,7 @@ mod reach;
 mod rebuild;
 mod recharge;
 mod room;
+mod surcharge;
 mod visit;
 
 use alloc::sync::Arc;
@@ -49,6 +50,7 @@ pub(crate) use reach::{Reach, Refill, SPARE, Trip};
 pub(crate) use rebuild::Frozen;
 pub(crate) use recharge::Chargers;
 pub use room::Quote;
+pub(crate) use surcharge::Surcharge;
 use visit::Visit;
 
 use crate::ids::RobotId;

@@ -18,9 +18,6 @@ const NOTICED: Duration = Duration::from_millis(1);
 /// Frames that wait for a busy node; more are lost.
 const WAITING: usize = 4_096;
 
-/// The most times that a core may be slower.
-const SLOWEST: f64 = 1_000.0;
-
 /// The frames that wait for a busy node, each with its sender. `None` stands for the node's timeout.
 type Waiting = VecDeque<Option<(NodeId, Arc<[u8]>)>>;
 
@@ -82,6 +79,9 @@ impl Core {
 }
 
 impl Sim {
+    /// The greatest [slowness](Self::set_slowness) of a core.
+    pub const MAX_SLOWNESS: f64 = 1_000.0;
+
     /// Makes computing take time on all nodes from now on. Without this call it is free.
     ///
     /// Nodes count their work, so a seed still gives the same run. With a `slowness` of 1 the work takes about as long as
@@ -90,7 +90,7 @@ impl Sim {
     /// # Errors
     /// If `slowness` is not from 0 to 1,000. Nothing has changed then.
     pub fn set_slowness(&mut self, slowness: f64) -> Result<(), Invalid> {
-        let slowness = in_range("slowness", slowness, 0.0, SLOWEST)?;
+        let slowness = in_range("slowness", slowness, 0.0, Self::MAX_SLOWNESS)?;
         self.slots
             .iter_mut()
             .for_each(|slot| slot.core.slowness = slowness);

@@ -29,7 +29,7 @@ pub(crate) struct HeldUp<'a> {
 }
 
 /// Holdups, with the row and the column for places that their table lacks. A search asks for the same few again and again.
-#[derive(Clone, Default)]
+#[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(crate) struct StandIns {
     holdups: Option<Arc<Holdups>>,
     rows: SortedMap<Place, Option<usize>>,

@@ -86,7 +86,7 @@ impl Operations {
         let rescue = rescue.transpose().map_err(|wrong| document.wrong(wrong))?;
         let slow_cores = file
             .slow_cores
-            .map(|factor| values::number("slow_cores", factor, 0.0, 1_000.0));
+            .map(|factor| values::number("slow_cores", factor, 0.0, Sim::MAX_SLOWNESS));
         let slow_cores = slow_cores.transpose().map_err(|wrong| document.wrong(wrong))?;
         let traffic = file
             .traffic

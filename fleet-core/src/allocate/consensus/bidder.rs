@@ -4,7 +4,7 @@ use alloc::borrow::Cow;
 use alloc::vec;
 use alloc::vec::Vec;
 
-use super::level::{Errands, Level, NEVER};
+use super::level::{Errands, Interrupted, Level, NEVER};
 use super::lots::Lots;
 use super::standing::{Rank, Standings, Sweep};
 use crate::bid::Bid;
@@ -109,6 +109,22 @@ impl Bidder {
         self.untold.is_some()
     }
 
+    /// Drops the plans that have the task in `slot`, so that it is chosen anew.
+    pub(super) fn forget_choice(&mut self, slot: u32) {
+        let choices = self.untold.as_ref().unwrap_or(&self.choices);
+        if let Some(place) = choices.iter().position(|choice| choice.slot == slot) {
+            self.levels.truncate(place + 1);
+        }
+    }
+
+    /// Takes over what a `copy` has chosen, with its prices. Others can outbid a new choice only from `now` on.
+    pub(super) fn take_over(&mut self, copy: Bidder, now: Time) {
+        let told = core::mem::replace(&mut self.choices, copy.choices);
+        self.choices.iter_mut().for_each(|choice| choice.at = now);
+        (self.levels, self.errands, self.untold) = (copy.levels, copy.errands, None);
+        self.record_changes(&told);
+    }
+
     /// How many choices come before all that ranks at `first` or behind it.
     pub(super) fn settled(&self, first: &Rank) -> usize {
         self.choices.partition_point(|choice| choice.rank < *first)
@@ -138,23 +154,23 @@ impl Bidder {
             sweep.take(choice.slot);
         }
         while self.choices.len() < self.limit {
-            let Some(next) = self.best(lots, &mut sweep, travel) else {
-                break;
+            let next = match self.best(lots, &mut sweep, (travel, &is_spent)) {
+                Ok(Some(next)) => next,
+                Ok(None) => break,
+                Err(Interrupted) => {
+                    let chosen = core::mem::replace(&mut self.choices, told);
+                    // Later levels are left only if all choices so far are the former ones.
+                    self.untold = Some(if self.levels.len() > chosen.len() + 1 {
+                        before
+                    } else {
+                        chosen
+                    });
+                    return false;
+                }
             };
             // Others may come first, and take what this one wants.
-            if sweep.advance(&next.rank, next.slot) || !self.choose(&next, now, lots, &before, travel) {
-                continue;
-            }
-            sweep.take(next.slot);
-            if is_spent(travel) && self.choices.len() < self.limit {
-                let chosen = core::mem::replace(&mut self.choices, told);
-                // Later levels are left only if all choices so far are the former ones.
-                self.untold = Some(if self.levels.len() > chosen.len() + 1 {
-                    before
-                } else {
-                    chosen
-                });
-                return false;
+            if !sweep.advance(&next.rank, next.slot) && self.choose(&next, now, lots, &before, travel) {
+                sweep.take(next.slot);
             }
         }
         self.levels.truncate(self.choices.len() + 1);
@@ -189,34 +205,46 @@ impl Bidder {
         &mut self,
         lots: &Lots,
         sweep: &mut Sweep<'_>,
-        travel: &mut T,
-    ) -> Option<Candidate> {
+        (travel, is_spent): (&mut T, &impl Fn(&T) -> bool),
+    ) -> Result<Option<Candidate>, Interrupted> {
         let place = self.choices.len();
-        let (below, levels) = self.levels.split_at_mut(place);
-        let (below, level) = (below.last(), levels.first_mut()?);
+        let (below, [level, ..]) = self.levels.split_at_mut(place) else {
+            return Ok(None);
+        };
         let last = self.choices.last().map(|last| (last.urgency, last.cost));
         let bound = self.bound || self.choices.iter().any(|choice| lots.get(choice.slot).bound);
-        sweep.open().find_map(|(urgency, slots)| {
+        for (urgency, slots) in sweep.open() {
             let may = |slot: &u32| !(bound && lots.get(*slot).bound);
             let slots = match slots.iter().all(may) {
                 true => Cow::Borrowed(slots),
                 false => Cow::Owned(slots.iter().copied().filter(may).collect::<Vec<u32>>()),
             };
             let lower_bound = match last {
-                Some((most, _)) if urgency > most => return None,
+                Some((most, _)) if urgency > most => continue,
                 Some((most, least)) if urgency == most => least.value(),
                 _ => f64::NEG_INFINITY,
             };
-            let (slot, cost) = level.cheapest(&slots, lower_bound, lots, &mut self.errands, below, travel)?;
-            let cost = Cost::new(cost)?;
-            let rank = Rank::new(urgency, cost, place as u32, lots.get(slot).task, self.robot);
-            Some(Candidate {
-                slot,
-                urgency,
-                cost,
-                rank,
-            })
-        })
+            let cheapest = level.cheapest(
+                &slots,
+                lower_bound,
+                lots,
+                &mut self.errands,
+                below.last(),
+                (travel, is_spent),
+            )?;
+            if let Some((slot, cost)) = cheapest
+                && let Some(cost) = Cost::new(cost)
+            {
+                let rank = Rank::new(urgency, cost, place as u32, lots.get(slot).task, self.robot);
+                return Ok(Some(Candidate {
+                    slot,
+                    urgency,
+                    cost,
+                    rank,
+                }));
+            }
+        }
+        Ok(None)
     }
 
     /// Adds it, if it can be.

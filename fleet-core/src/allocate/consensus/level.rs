@@ -12,6 +12,9 @@ use crate::travel::Travel;
 /// The robot would not do it.
 pub(super) const NEVER: f64 = f64::INFINITY;
 
+/// The caller's slice has ended. The prices so far stay known, so the same question gets further the next time.
+pub(super) struct Interrupted;
+
 /// What counts of each task where only ways count, as far as it was asked for. It follows from the tasks, and is much
 /// smaller than they are.
 #[derive(Clone, Debug, Default)]
@@ -110,23 +113,29 @@ impl Level {
         lots: &Lots,
         errands: &mut Errands,
         below: Option<&Level>,
-        travel: &mut T,
-    ) -> Option<(u32, f64)> {
+        (travel, is_spent): (&mut T, &impl Fn(&T) -> bool),
+    ) -> Result<Option<(u32, f64)>, Interrupted> {
         self.make_room(lots.len());
         let task = |slot| lots.get(slot).task;
         let raise = |price| if price < lower_bound { lower_bound } else { price };
-        let mut best = self.first(slots, lots, errands, below, travel)?;
+        let Some(mut best) = self.first(slots, lots, errands, below, (travel, is_spent))? else {
+            return Ok(None);
+        };
         let mut least = raise(self.price(best, lots, errands, below, travel));
         for &slot in slots {
             if self.bounds[slot as usize] > least {
                 continue;
             }
+            let is_new = self.prices[slot as usize].cost.is_nan();
             let cost = raise(self.price(slot, lots, errands, below, travel));
+            if is_new && is_spent(travel) {
+                return Err(Interrupted);
+            }
             if cost < least || cost == least && task(slot) < task(best) {
                 (best, least) = (slot, cost);
             }
         }
-        (least < NEVER).then_some((best, least))
+        Ok((least < NEVER).then_some((best, least)))
     }
 
     /// Which of them the lowest bound is for. Most tasks are far from all that has changed: to know that saves more than
@@ -137,8 +146,8 @@ impl Level {
         lots: &Lots,
         errands: &mut Errands,
         below: Option<&Level>,
-        travel: &mut T,
-    ) -> Option<u32> {
+        (travel, is_spent): (&mut T, &impl Fn(&T) -> bool),
+    ) -> Result<Option<u32>, Interrupted> {
         let (mut first, mut least) = (None, NEVER);
         for &slot in slots {
             let mut bound = self.bounds[slot as usize];
@@ -147,12 +156,16 @@ impl Level {
                 let by_ways = self.bound(slot, errand, below, travel);
                 bound = by_ways.unwrap_or_else(|| self.price(slot, lots, errands, below, travel));
                 self.bounds[slot as usize] = bound;
+                // A task without a job costs nothing to look at, and there can be thousands.
+                if lots.job(slot).is_some() && is_spent(travel) {
+                    return Err(Interrupted);
+                }
             }
             if bound < least {
                 (first, least) = (Some(slot), bound);
             }
         }
-        first
+        Ok(first)
     }
 
     fn make_room(&mut self, len: usize) {

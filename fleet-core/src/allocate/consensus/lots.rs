@@ -53,8 +53,14 @@ impl Lots {
         self.jobs[slot as usize] = job;
     }
 
-    pub(super) fn jobs_mut(&mut self) -> impl Iterator<Item = &mut Job> {
-        self.jobs.iter_mut().flatten()
+    pub(super) fn job_mut(&mut self, slot: u32) -> Option<&mut Job> {
+        self.jobs[slot as usize].as_mut()
+    }
+
+    /// Takes over the jobs of an earlier `copy`. Tasks that have been entered since have none.
+    pub(super) fn take_jobs(&mut self, copy: Lots) {
+        self.jobs = copy.jobs;
+        self.jobs.resize(self.lots.len(), None);
     }
 
     pub(super) fn slot(&self, task: TaskId) -> Option<u32> {

@@ -230,9 +230,32 @@ impl Consensus {
         }
     }
 
-    /// Asks `travel` anew for the ways of all open tasks. Prices follow with the next [`rebase`](Self::rebase).
-    pub(crate) fn remeasure(&mut self, travel: &mut dyn Travel) {
-        self.lots.jobs_mut().for_each(|job| job.remeasure(travel));
+    /// Asks `travel` anew for the ways of the first open task whose number is `first` or higher. Returns the number to go
+    /// on with, or `None` if there was no such task. Prices follow with the next [`rebase`](Self::rebase).
+    pub(crate) fn remeasure(&mut self, first: u32, travel: &mut dyn Travel) -> Option<u32> {
+        let slot = (first..self.lots.len() as u32).find(|slot| self.lots.job(*slot).is_some())?;
+        self.lots.job_mut(slot)?.remeasure(travel);
+        Some(slot + 1)
+    }
+
+    /// Closes `task`, which will be opened again with another job. A choice of it must not keep the former job.
+    pub(crate) fn forget(&mut self, task: TaskId) {
+        self.close(task);
+        if let Some((own, slot)) = self.own.as_mut().zip(self.lots.slot(task)) {
+            own.forget_choice(slot);
+        }
+    }
+
+    /// Takes over the jobs and the choices of a `copy` that has thought to the end.
+    ///
+    /// Since the copy was made, this participant must not have thought, or opened or closed a task. What it has heard
+    /// of others meanwhile counts when it thinks next.
+    pub(crate) fn take_over(&mut self, copy: Consensus, now: Time) {
+        self.lots.take_jobs(copy.lots);
+        if let Some((own, copy)) = self.own.as_mut().zip(copy.own) {
+            own.take_over(copy, now);
+        }
+        self.stirred = true;
     }
 
     /// Sets how many tasks the robot bids for at most. This never exceeds the limit given to [`bidder`](Self::bidder).
@@ -260,7 +283,7 @@ impl Consensus {
         self.own.as_ref().is_some_and(Bidder::is_interrupted)
     }
 
-    /// Thinks, but stops between two choices once `is_spent`. The bundle stays as it was then, and the next call goes on
+    /// Thinks, but stops between two prices once `is_spent`. The bundle stays as it was then, and the next call goes on
     /// with the prices that are known.
     pub(crate) fn think_until<T: Travel + ?Sized>(
         &mut self,

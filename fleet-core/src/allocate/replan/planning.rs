@@ -15,10 +15,11 @@ use super::groups::{Effort, GroupSearch};
 use super::snapshot::{Building, Snapshot};
 use super::{Change, PLACING, Replanner};
 use crate::allocate::search::Rounds;
+use crate::computation::Computation;
 use crate::ids::RobotId;
 use crate::sorted::SortedSet;
 use crate::time::UtcTime;
-use crate::travel::{HeldUp, Meter, StandIns, Travel};
+use crate::travel::{HeldUp, StandIns};
 
 /// The auction of a revision has at most this many tasks that fit at the end of no route, and at most this many pairs
 /// of such a task and a robot. The next revision takes further ones.
@@ -41,8 +42,7 @@ pub(crate) struct Planning {
     stages: VecDeque<Stage>,
     /// The holdups of the moment at which it began.
     stand_ins: StandIns,
-    /// Counts the work that it does away from its node.
-    meter: Meter,
+
     steps: u64,
 }
 
@@ -83,7 +83,7 @@ impl Planning {
             backlog: backlog.map(Arc::new),
             stages,
             stand_ins,
-            meter: Meter::default(),
+
             steps: 0,
         }
     }
@@ -101,39 +101,6 @@ impl Planning {
     /// Afterwards it fills the routes again if one is empty, because a search may take a robot's last task.
     pub(crate) fn then_refill(&mut self) {
         self.stages.push_back(Stage::Refill(None));
-    }
-
-    /// Goes on until the slice of `travel` is spent, but for one step at least. Returns whether all is done.
-    pub(crate) fn advance(&mut self, travel: &mut HeldUp<'_>) -> bool {
-        travel.swap(&mut self.stand_ins);
-        while let Some(mut stage) = self.stages.pop_front() {
-            self.steps += 1;
-            if !self.step(&mut stage, travel) {
-                self.stages.push_front(stage);
-            }
-            if travel.is_spent() {
-                break;
-            }
-        }
-        travel.swap(&mut self.stand_ins);
-        self.is_done()
-    }
-
-    pub(crate) fn is_done(&self) -> bool {
-        self.stages.is_empty()
-    }
-
-    /// Does one slice on a map that no node has lent. Returns whether all is done.
-    pub(crate) fn advance_on(&mut self, map: &mut dyn Travel) -> bool {
-        let mut meter = core::mem::take(&mut self.meter);
-        let is_done = self.advance(&mut HeldUp::new(map, &mut meter, None));
-        self.meter = meter;
-        is_done
-    }
-
-    /// Does all that is left.
-    pub(crate) fn finish(&mut self, map: &mut dyn Travel) {
-        while !self.advance_on(map) {}
     }
 
     /// Returns whether that was the last step of `stage`.
@@ -199,6 +166,23 @@ impl Planning {
         self.has_more_homeless = extension.homeless.len() > most;
         extension.homeless.truncate(most);
         self.extension = extension;
+    }
+}
+
+impl Computation for Planning {
+    fn advance(&mut self, travel: &mut HeldUp<'_>) -> bool {
+        travel.swap(&mut self.stand_ins);
+        while let Some(mut stage) = self.stages.pop_front() {
+            self.steps += 1;
+            if !self.step(&mut stage, travel) {
+                self.stages.push_front(stage);
+            }
+            if travel.is_spent() {
+                break;
+            }
+        }
+        travel.swap(&mut self.stand_ins);
+        self.stages.is_empty()
     }
 }
 

@@ -8,18 +8,20 @@ use ordered_float::OrderedFloat;
 
 use super::booking::Action;
 use super::jams::{self, Jams, Outcome};
-use super::layout::{Gate, Layout};
+use super::layout::Gate;
 use super::obstacles::Obstacles;
 use super::parking;
+use super::preparation::Prepared;
 use super::robots::{Hindrance, Robots};
 use super::roster::Roster;
 use super::router::Router;
 use super::spots::Spots;
 use super::trip::{Aim, State, Trip, Visit};
 use super::watch::{OVERDUE, Watch};
+use crate::computation::{Lendable, Running, Stepwise};
 use crate::context::Context;
 use crate::ids::RobotId;
-use crate::movement::kinds::Kinds;
+use crate::movement::kinds::{Build, Kinds};
 use crate::movement::message::Intent;
 use crate::movement::rules::Defect;
 use crate::movement::table::Table;
@@ -45,19 +47,21 @@ pub(super) struct Dispatcher {
     /// By slot.
     pub(super) watches: Vec<Watch>,
     jams: Jams,
+    /// Prepares the roadmap for robots of a new size, or with new rights.
+    next_kinds: Running<Stepwise<Prepared>>,
     steps: u64,
     /// How often planned moves have waited for each other in a circle, and were dropped.
     pub(super) circles: u64,
 }
 
 impl Dispatcher {
-    pub(super) fn new(kinds: Kinds) -> Self {
-        let (layout, jams) = (Arc::new(Layout::new(&kinds)), Jams::new(&kinds));
+    pub(super) fn new(prepared: Prepared) -> Self {
         Dispatcher {
-            router: Router::new(Arc::new(kinds), layout),
+            router: Router::new(prepared.kinds, prepared.layout),
             slots: SortedMap::new(),
             watches: Vec::new(),
-            jams,
+            jams: Jams::new(prepared.planner),
+            next_kinds: Running::Idle,
             steps: 0,
             circles: 0,
         }
@@ -71,15 +75,51 @@ impl Dispatcher {
     pub(super) fn clear(&mut self) {
         self.router = Router::new(self.router.kinds.clone(), self.router.layout.clone());
         self.jams.clear();
+        self.next_kinds = Running::Idle;
         self.slots.clear();
         self.watches.clear();
     }
 
-    /// The fleet has other kinds of robots now.
-    pub(super) fn set_kinds(&mut self, kinds: Kinds) {
-        self.jams.set_kinds(&kinds);
-        (self.router.kinds, self.router.obstacles) = (Arc::new(kinds), Obstacles::default());
+    pub(super) fn prepared(&self) -> Prepared {
+        Prepared {
+            kinds: self.router.kinds.clone(),
+            layout: self.router.layout.clone(),
+            planner: self.jams.planner().clone(),
+        }
+    }
+
+    /// The fleet has robots of these `builds`, beside plain ones. Returns whether the kinds have changed.
+    ///
+    /// A preparation that has begun is always finished, or builds that change often could keep a robot waiting for ever.
+    pub(super) fn follow_builds(&mut self, builds: SortedSet<Build>, cx: &mut Context<'_>) -> bool {
+        if self.next_kinds.is_idle() && !self.kinds().are_for(&builds) {
+            let preparation = Stepwise::new((self.prepared(), builds), Prepared::for_builds);
+            self.next_kinds = Running::now(preparation, cx.now.time);
+        }
+        let done = self.next_kinds.poll(cx.now.time, &mut cx.travel);
+        let Some(prepared) = done.and_then(|preparation| preparation.into_result()) else {
+            return false;
+        };
+        self.jams.set_planner(prepared.planner);
+        (self.router.kinds, self.router.obstacles) = (prepared.kinds, Obstacles::default());
         self.router.forget_distances();
+        true
+    }
+
+    /// Does the slices that are due between two steps. Returns whether new kinds wait for the next step.
+    pub(super) fn compute(&mut self, cx: &mut Context<'_>) -> bool {
+        self.jams.compute(cx.now.time, &mut cx.travel);
+        self.next_kinds.advance(cx.now.time, &mut cx.travel);
+        self.next_kinds.is_done()
+    }
+
+    pub(super) fn next_timeout(&self) -> Option<Time> {
+        let kinds = self.next_kinds.due();
+        kinds.into_iter().chain(self.jams.next_timeout()).min()
+    }
+
+    pub(super) fn computations(&mut self) -> [&mut dyn Lendable; 2] {
+        [&mut self.next_kinds, self.jams.computation()]
     }
 
     /// Whether the timetable has moves for `robot` that it was not granted.
@@ -143,7 +183,7 @@ impl Dispatcher {
         self.route_the_due(true, robots);
         self.improve();
         let is_cut_short = self.router.work >= WORK;
-        let has_jams = self.jams.resume(&mut self.router);
+        let has_jams = self.jams.resume(&mut self.router, cx.now.time);
         self.note_waits(table, robots, cx);
         let is_new = |trip: &Trip| trip.can_drive && trip.state == State::Unrouted(0);
         is_cut_short || has_jams || self.router.trips.iter().any(is_new)

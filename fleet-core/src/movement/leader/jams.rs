@@ -5,31 +5,32 @@
 
 use alloc::boxed::Box;
 use alloc::collections::VecDeque;
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use ordered_float::OrderedFloat;
 
 use super::booking::{Action, Move};
 use super::layout::Gate;
-use super::router::Router;
+use super::router::{LEG, Router};
 use super::trip::State;
+use crate::computation::{Computation, Lendable, Running};
 use crate::ids::scramble;
 use crate::movement::kinds::Kinds;
-use crate::movement::planner::{Aim, Bars, Heading, Mover, Planner, PlannerSettings};
+use crate::movement::planner::{Aim, Bars, Heading, Mover, Planner};
 use crate::movement::roadmap::Floor;
-use crate::movement::rules::Defect;
+
 use crate::movement::table::{Base, Step};
 use crate::sorted::{Sort, SortedMap};
+use crate::time::Time;
+use crate::travel::HeldUp;
 
 /// The most steps of the planner in one search, times the robots that it moves.
 const MOST: usize = 20_000;
 /// A search is interrupted after this much work, in the router's unit, so that the leader does not fall silent.
 const SHARE: usize = 6_000;
-/// That unit is as much as this many of the planner's, or as to prepare this many lanes for it.
+/// That unit is as much as this many of the planner's.
 const WINDOWS_A_LEG: usize = 56;
-const LANES_A_LEG: usize = 6;
-/// With more lanes, to prepare the planner takes too long for a step. So that is done beforehand.
-const MANY_LANES: usize = 50_000;
 /// The most searches that wait for their next share. Any other must begin again later.
 const MOST_OPEN: usize = 16;
 /// Most long searches fail, so in the long run they get only this much work together. They may spend that of `CREDIT`
@@ -73,6 +74,11 @@ impl Jam {
     fn of(slot: usize, router: &Router) -> Option<Self> {
         let (goal, (pieces, barred)) = (router.trips[slot].stop()?.vertex?, pieces(slot, router));
         (pieces.first()?.slot == slot).then_some(Jam { pieces, barred, goal })
+    }
+
+    /// The robot that wants to get to the goal, and that goal.
+    fn aim(&self) -> (Piece, u32) {
+        (self.pieces[0], self.goal)
     }
 
     fn fingerprint(&self) -> u64 {
@@ -122,12 +128,33 @@ struct Search {
     steps_left: usize,
 }
 
-#[derive(Clone, Default, Debug)]
+/// An interrupted search, with a planner of its own. As a computation, it does its next share.
+#[derive(Clone, Debug)]
+struct Share {
+    search: Search,
+    planner: Planner,
+    kinds: Arc<Kinds>,
+    /// The work of the last share, and how the search has ended in it.
+    work: usize,
+    end: Option<Result<(), Outcome>>,
+}
+
+impl Computation for Share {
+    fn advance(&mut self, travel: &mut HeldUp<'_>) -> bool {
+        (self.work, self.end) = self.search.advance(&mut self.planner, &self.kinds);
+        travel.charge(LEG * self.work as u32);
+        true
+    }
+}
+
+#[derive(Clone, Debug)]
 pub(super) struct Jams {
-    /// It is there from the first jam on, at the latest.
-    planner: Option<Box<Planner>>,
-    /// The searches that were interrupted, in the order of their turns. Each has a copy of the planner.
-    open: VecDeque<(Search, Planner)>,
+    planner: Arc<Planner>,
+    /// The searches that were interrupted, in the order of their turns.
+    open: VecDeque<Box<Share>>,
+    /// The search whose turn it is, and its [aim](Jam::aim).
+    running: Running<Share>,
+    running_for: Option<(Piece, u32)>,
     /// The time by which their work so far is paid off.
     paid_off: f64,
     /// By slot: the fingerprint and the goal of the robot's last search, if that has failed, and how.
@@ -135,20 +162,25 @@ pub(super) struct Jams {
 }
 
 impl Jams {
-    pub(super) fn new(kinds: &Kinds) -> Self {
-        let is_large = kinds.rules.roadmap.lane_count() > MANY_LANES;
+    pub(super) const fn new(planner: Arc<Planner>) -> Self {
         Jams {
-            planner: is_large.then(|| planner(kinds)).flatten().map(Box::new),
-            ..Jams::default()
+            planner,
+            open: VecDeque::new(),
+            running: Running::Idle,
+            running_for: None,
+            paid_off: 0.0,
+            failed: SortedMap::new(),
         }
     }
 
-    /// The fleet has other kinds of robots now, on the same roadmap.
-    pub(super) fn set_kinds(&mut self, kinds: &Kinds) {
+    pub(super) const fn planner(&self) -> &Arc<Planner> {
+        &self.planner
+    }
+
+    /// The fleet has other kinds of robots now, and `planner` knows them.
+    pub(super) fn set_planner(&mut self, planner: Arc<Planner>) {
         self.clear();
-        if let Some(planner) = &mut self.planner {
-            planner.set_mix(&kinds.mix);
-        }
+        self.planner = planner;
     }
 
     /// Begins a search for the robot in `slot`, unless it has one, or the same has failed before.
@@ -156,23 +188,19 @@ impl Jams {
         let (kinds, Some(jam)) = (router.kinds.clone(), Jam::of(slot, router)) else {
             return Outcome::NotNow;
         };
-        let is_own = |(search, _): &(Search, Planner)| search.jam.pieces[0].slot == slot;
         // The moves are of no use if they begin elsewhere.
-        self.open.retain(|open| {
-            !is_own(open) || (open.0.jam.pieces[0], open.0.jam.goal) == (jam.pieces[0], jam.goal)
-        });
+        self.retain(|aim| aim.0.slot != slot || aim == jam.aim());
         let failed = self.failed.get(&slot).filter(|(_, goal, _)| *goal == jam.goal);
         let known = failed.map_or(Outcome::NotNow, |(.., outcome)| *outcome);
-        if self.open.iter().any(is_own) || failed.is_some_and(|(print, ..)| *print == jam.fingerprint()) {
+        let mut aims = self
+            .open
+            .iter()
+            .map(|share| share.search.jam.aim())
+            .chain(self.running_for);
+        if aims.any(|aim| aim == jam.aim()) || failed.is_some_and(|(print, ..)| *print == jam.fingerprint()) {
             return known;
         }
-        if self.planner.is_none() {
-            self.planner = planner(&kinds).map(Box::new);
-            router.work += kinds.rules.roadmap.lane_count() / LANES_A_LEG;
-        }
-        let Some(planner) = &mut self.planner else {
-            return Outcome::NotNow;
-        };
+        let planner = Arc::make_mut(&mut self.planner);
         planner.begin_anew(&with_spoilt_zones(&jam.barred, &kinds));
         let mut search = Search {
             pieces: jam.pieces.clone(),
@@ -182,60 +210,95 @@ impl Jams {
             steps_left: (MOST / jam.pieces.len()).min(64 * kinds.rules.roadmap.vertex_count()),
             jam,
         };
-        if let Some(result) = search.advance(planner, router) {
-            return self.note(&search.jam, result);
+        let (work, end) = search.advance(planner, &kinds);
+        router.work += work;
+        if let Some(end) = end {
+            return self.conclude(search, end, router);
         }
         if self.open.len() < MOST_OPEN {
-            self.open.push_back((search, Planner::clone(planner)));
+            self.open.push_back(Box::new(Share {
+                search,
+                planner: planner.clone(),
+                kinds,
+                work,
+                end,
+            }));
         }
         known
     }
 
-    /// Gives one interrupted search its next share. Returns whether the share after that is due at once.
-    pub(super) fn resume(&mut self, router: &mut Router) -> bool {
-        self.open.retain(|(Search { jam, .. }, _)| {
-            let trip = &router.trips[jam.pieces[0].slot];
+    /// Takes the result of the last share, and begins the next one. Returns whether a share is being computed.
+    pub(super) fn resume(&mut self, router: &mut Router, now: Time) -> bool {
+        self.retain(|(piece, goal)| {
+            let trip = &router.trips[piece.slot];
             matches!(trip.state, State::Unrouted(_) | State::Queued(..))
-                && trip.stop().is_some_and(|stop| stop.vertex == Some(jam.goal))
+                && trip.stop().is_some_and(|stop| stop.vertex == Some(goal))
         });
-        let limit = router.now + CREDIT;
-        if self.paid_off <= limit
-            && let Some((mut search, mut planner)) = self.open.pop_front()
-        {
-            let before = router.work;
-            match search.advance(&mut planner, router) {
-                Some(result) => _ = self.note(&search.jam, result),
-                None => self.open.push_back((search, planner)),
+        if let Some(share) = self.running.take_result() {
+            self.paid_off = self.paid_off.max(router.now) + share.work as f64 / WORK_A_SECOND;
+            match share.end {
+                Some(end) => _ = self.conclude(share.search, end, router),
+                None => self.open.push_back(share),
             }
-            self.paid_off = self.paid_off.max(router.now) + (router.work - before) as f64 / WORK_A_SECOND;
         }
-        !self.open.is_empty() && self.paid_off <= limit
+        if self.running.is_idle() {
+            self.running_for = None;
+            if self.paid_off <= router.now + CREDIT
+                && let Some(share) = self.open.pop_front()
+            {
+                self.running_for = Some(share.search.jam.aim());
+                self.running = Running::next(share, now);
+            }
+        }
+        !self.running.is_idle()
+    }
+
+    /// Does the share that is due. Its result waits for the next step, because only then is the timetable up to date.
+    pub(super) fn compute(&mut self, now: Time, travel: &mut HeldUp<'_>) {
+        self.running.advance(now, travel);
+    }
+
+    pub(super) const fn next_timeout(&self) -> Option<Time> {
+        if self.running.is_done() {
+            None
+        } else {
+            self.running.due()
+        }
+    }
+
+    pub(super) fn computation(&mut self) -> &mut dyn Lendable {
+        &mut self.running
     }
 
     /// Forgets the robots, whose slots others will get.
     pub(super) fn clear(&mut self) {
-        (self.open, self.failed) = Default::default();
+        self.retain(|_| false);
+        self.failed.clear();
     }
 
-    fn note(&mut self, jam: &Jam, result: Result<Outcome, Outcome>) -> Outcome {
-        let slot = jam.pieces[0].slot;
-        match result {
-            Ok(_) => self.failed.remove(&slot),
-            Err(outcome) => self.failed.insert(slot, (jam.fingerprint(), jam.goal, outcome)),
-        };
-        result.unwrap_or_else(|outcome| outcome)
+    /// Drops the searches whose [aims](Jam::aim) are not wanted any more.
+    fn retain(&mut self, is_wanted: impl Fn((Piece, u32)) -> bool) {
+        self.open.retain(|share| is_wanted(share.search.jam.aim()));
+        if self.running_for.take_if(|aim| !is_wanted(*aim)).is_some() {
+            self.running = Running::Idle;
+        }
     }
-}
 
-fn planner(kinds: &Kinds) -> Option<Planner> {
-    let mut settings = PlannerSettings::new(1)
-        .with_turns(false)
-        .with_guidance(false)
-        .with_cache_bytes(16 << 20);
-    (settings.is_for_grants, settings.is_lame) = (true, kinds.rules.defect == Some(Defect::Lame));
-    let mut planner = Planner::new(&kinds.zones.planned, &settings).ok()?;
-    planner.set_mix(&kinds.mix);
-    Some(planner)
+    /// Books the moves of a search that has ended, or notes that it has found none.
+    fn conclude(&mut self, mut search: Search, end: Result<(), Outcome>, router: &mut Router) -> Outcome {
+        let slot = search.jam.pieces[0].slot;
+        match end {
+            Ok(()) => {
+                self.failed.remove(&slot);
+                search.book(router)
+            }
+            Err(outcome) => {
+                self.failed
+                    .insert(slot, (search.jam.fingerprint(), search.jam.goal, outcome));
+                outcome
+            }
+        }
+    }
 }
 
 /// The robots that can be moved, the one in `slot` first, and the lanes that none of them may take.
@@ -281,29 +344,28 @@ fn pieces(slot: usize, router: &Router) -> (Vec<Piece>, Bars) {
 }
 
 impl Search {
-    /// Goes on for a share of work. Returns `None` if the search needs more, and an error if it has found no moves.
-    fn advance(&mut self, planner: &mut Planner, router: &mut Router) -> Option<Result<Outcome, Outcome>> {
+    /// Goes on for a share of work, and returns that work. If the search has ended, it also returns whether it has found moves.
+    fn advance(&mut self, planner: &mut Planner, kinds: &Kinds) -> (usize, Option<Result<(), Outcome>>) {
         let mut work = 0;
-        let result = loop {
-            if self.steps_left == 0 {
-                self.lanes.truncate(self.best.1);
-                break Some(Ok(false));
-            }
+        while self.steps_left > 0 {
             if work >= SHARE {
-                break None;
+                return (work, None);
             }
-            let result = self.step(planner, &router.kinds);
+            let result = self.step(planner, kinds);
             work += planner.take_work().div_ceil(WINDOWS_A_LEG);
             if result != Ok(false) {
-                break Some(result);
+                return (work, Some(result.map(drop)));
             }
-        };
-        router.work += work;
-        Some(match result? {
-            Ok(false) if self.lanes.is_empty() => Err(Outcome::NotNow),
-            Ok(_) => Ok(self.book(router)),
-            Err(outcome) => Err(outcome),
-        })
+        }
+        self.lanes.truncate(self.best.1);
+        (
+            work,
+            Some(if self.lanes.is_empty() {
+                Err(Outcome::NotNow)
+            } else {
+                Ok(())
+            }),
+        )
     }
 
     /// Moves all pieces by one step. Returns whether the first one is at its goal.
@@ -501,24 +563,23 @@ fn overfills_a_zone(ways: &SortedMap<usize, Vec<Move>>, router: &Router) -> bool
 
 #[cfg(test)]
 mod tests {
-    use alloc::sync::Arc;
-
     use super::*;
+    use crate::computation::at_once;
     use crate::ids::RobotId;
-    use crate::movement::leader::layout::Layout;
+    use crate::movement::leader::preparation::Prepared;
     use crate::movement::leader::trip::{Errand, Trip, Work};
     use crate::movement::table::Position;
-    use crate::movement::zones::Zones;
+
     use crate::movement::{Roadmap, Rules};
     use crate::place::Point;
-    use crate::travel::RoadMapSpec;
+    use crate::travel::{AT_ONCE, Euclidean, Meter, RoadMapSpec};
 
     /// The vertices of a spur behind a hall of 6 by 5. Robots leave `BAY` only over `STATION`, and that only past `BAY`.
     const BAY: u32 = 31;
     const STATION: u32 = 32;
 
     /// Robots stand on these vertices, and the first one wants to get to `goal`.
-    fn router(vertices: &[u32], goal: u32) -> Router {
+    fn router(vertices: &[u32], goal: u32) -> (Router, Jams) {
         let mut spec = RoadMapSpec::default();
         for k in 0..30 {
             spec.vertex(Point::new(f64::from(k / 5), f64::from(k % 5)));
@@ -530,10 +591,12 @@ mod tests {
         spec.one_way(mouth, BAY, 1.0);
         spec.two_way(BAY, STATION, 1.0);
         spec.one_way(STATION, mouth, 2.0);
-        let mut rules = Rules::new(Roadmap::of_roads(&spec, 0.4).unwrap(), 0.1).unwrap();
-        let zones = Arc::new(Zones::apply(&mut rules, &[]).unwrap());
-        let kinds = Arc::new(Kinds::new(rules, zones));
-        let mut router = Router::new(kinds.clone(), Arc::new(Layout::new(&kinds)));
+        let rules = Rules::new(Roadmap::of_roads(&spec, 0.4).unwrap(), 0.1).unwrap();
+        let prepared = at_once(Prepared::new((rules, Vec::new()))).unwrap();
+        let (kinds, mut router) = (
+            prepared.kinds.clone(),
+            Router::new(prepared.kinds, prepared.layout),
+        );
         for (slot, vertex) in vertices.iter().enumerate() {
             router.timetable.add_slot();
             let body = router.timetable.body(slot);
@@ -549,7 +612,7 @@ mod tests {
                 then: None,
             }),
         }));
-        router
+        (router, Jams::new(prepared.planner))
     }
 
     fn put(slot: usize, vertex: u32, router: &mut Router) {
@@ -561,17 +624,22 @@ mod tests {
     /// The work of one step of the leader, a second after the last, in which the first robot asks for help.
     fn step(jams: &mut Jams, router: &mut Router) -> usize {
         (router.now, router.work) = (router.now + 1.0, 0);
-        jams.resume(router);
+        let mut meter = Meter::default();
+        jams.resume(router, Time::ZERO);
+        jams.compute(
+            Time::ZERO + AT_ONCE,
+            &mut HeldUp::new(&mut Euclidean, &mut meter, None),
+        );
         if router.trips[0].state == State::Unrouted(0) {
             jams.solve(0, router);
         }
-        router.work
+        router.work + meter.total().div_duration_f64(LEG) as usize
     }
 
     #[test]
     fn a_jam_without_a_way_out_is_searched_in_shares_and_only_once() {
-        let mut router = router(&[27, BAY, STATION, 0, 4, 7, 10, 14, 17, 21, 23], STATION);
-        let mut jams = Jams::default();
+        let (mut router, mut jams) = router(&[27, BAY, STATION, 0, 4, 7, 10, 14, 17, 21, 23], STATION);
+
         let work = Vec::from_iter((0..400).map(|_| step(&mut jams, &mut router)));
         assert!(work.iter().all(|work| *work < 4 * SHARE), "{work:?}");
         assert!(work.iter().sum::<usize>() > 6 * SHARE, "{work:?}");
@@ -587,7 +655,7 @@ mod tests {
     #[test]
     fn late_moves_are_booked_up_to_a_robot_that_has_come_into_their_way() {
         let end_after = |other: u32| {
-            let mut router = router(&[2, 0], 22);
+            let (mut router, _) = router(&[2, 0], 22);
             let jam = Jam::of(0, &router).unwrap();
             let roadmap = &router.kinds.rules.roadmap;
             let lane = |from: u32| {

@@ -4,6 +4,7 @@ use alloc::vec::Vec;
 
 use petgraph::unionfind::UnionFind;
 
+use crate::computation::Slicer;
 use crate::movement::kinds::Kinds;
 use crate::movement::roadmap::{Floor, Roadmap};
 use crate::place::Point;
@@ -62,16 +63,21 @@ impl core::ops::Index<u32> for Layout {
 }
 
 impl Layout {
-    pub(super) fn new(kinds: &Kinds) -> Self {
+    pub(super) async fn new(kinds: &Kinds, slicer: &mut Slicer) -> Self {
         let (roadmap, zones) = (&kinds.rules.roadmap, &kinds.zones);
         let all = || 0..roadmap.vertex_count();
-        let next: Vec<Vec<usize>> = all().map(|vertex| neighbours(roadmap, vertex as u32)).collect();
-        let is_wide: Vec<bool> = all()
-            .map(|vertex| {
-                !zones.contain(vertex as u32)
-                    && (is_in_a_square(&next, vertex) || has_floor_around(kinds, vertex as u32))
-            })
-            .collect();
+        let (mut next, mut is_wide) = (Vec::new(), Vec::new());
+        for vertex in all() {
+            next.push(neighbours(roadmap, vertex as u32));
+            slicer.count(1, 200).await;
+        }
+        for vertex in all() {
+            let is_in_a_square = is_in_a_square(&next, vertex);
+            is_wide.push(
+                !zones.contain(vertex as u32) && (is_in_a_square || has_floor_around(kinds, vertex as u32)),
+            );
+            slicer.count(1, if is_in_a_square { 300 } else { 5_000 }).await;
+        }
         let is_one_way = |vertex: usize| roadmap.lanes_to(vertex as u32).len() < next[vertex].len();
         let is_narrow = |vertex: usize| {
             zones.contain(vertex as u32)
@@ -89,7 +95,8 @@ impl Layout {
             mouths[passages[vertex]] += next[vertex].iter().filter(|other| !is_narrow(**other)).count()
         });
         let leads_through = |vertex: &usize| is_narrow(*vertex) && mouths[passages[*vertex]] != 1;
-        let zones = zones.by_floor();
+        slicer.count(next.len(), 100).await;
+        let zones = zones.by_floor(slicer).await;
         let footing = |vertex: usize| {
             let mut around = next[vertex].iter().chain([&vertex]);
             if zones.contains_key(&Floor::Vertex(vertex as u32)) {
@@ -108,21 +115,22 @@ impl Layout {
                 Footing::Aside
             }
         };
-        let vertex = |(vertex, room): (usize, u32)| Vertex {
-            gate: match is_narrow(vertex) {
-                true => Gate::Passage(passages[vertex] as u32),
-                false => Gate::Stop(vertex as u32),
-            },
-            footing: footing(vertex),
-            is_wide: is_wide[vertex],
-            is_open: kinds.rules.is_open_at(roadmap.point(vertex as u32)),
-            is_one_way: is_one_way(vertex),
-            room,
-        };
-        Layout {
-            vertices: all().zip(roadmap.room_ahead()).map(vertex).collect(),
-            zones,
+        let mut vertices = Vec::with_capacity(next.len());
+        for (vertex, room) in all().zip(roadmap.room_ahead(slicer).await) {
+            vertices.push(Vertex {
+                gate: match is_narrow(vertex) {
+                    true => Gate::Passage(passages[vertex] as u32),
+                    false => Gate::Stop(vertex as u32),
+                },
+                footing: footing(vertex),
+                is_wide: is_wide[vertex],
+                is_open: kinds.rules.is_open_at(roadmap.point(vertex as u32)),
+                is_one_way: is_one_way(vertex),
+                room,
+            });
+            slicer.count(1, 1_000).await;
         }
+        Layout { vertices, zones }
     }
 
     pub(super) fn zones(&self, floor: Floor) -> &[(u32, bool)] {

@@ -15,6 +15,7 @@ mod marks;
 mod obstacles;
 mod parking;
 mod planning;
+mod preparation;
 mod queues;
 mod robots;
 mod roster;
@@ -31,7 +32,6 @@ mod waits;
 mod watch;
 mod ways;
 
-use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::hash::{Hash, Hasher};
 use core::iter;
@@ -40,16 +40,18 @@ use core::time::Duration;
 use self::dispatcher::Dispatcher;
 use self::intruders::{Bodies, Intruders};
 use self::planning::Planning;
+use self::preparation::Prepared;
 pub(crate) use self::queues::{Added, Queues};
 use self::robots::{Hindrance, Robots, Tracked};
 pub(crate) use self::roster::{Roster, Stay};
+use self::router::LEG;
 use self::spots::Spots;
 pub(crate) use self::survey::Survey;
 use self::survey::Surveyor;
 use self::term::{ROUND, Term};
 use self::waits::Scene;
 use super::footprint::{Size, metres};
-use super::kinds::Kinds;
+
 use super::message::{BodyNews, Claim, Intent, Report};
 use super::order::{FloorError, FloorOrder, MAX_CLOSURES};
 use super::pace::Pace;
@@ -57,6 +59,7 @@ use super::rules::Rules;
 use super::table::{Base, Log, Position, Step, Table};
 use super::view::{FloorView, Holder};
 use super::zones::Zones;
+use crate::computation::{Lendable, Running, Stepwise, at_once};
 use crate::condition::{Blockage, Condition};
 use crate::config::Config;
 use crate::context::Context;
@@ -79,15 +82,12 @@ const CUT_OFF: usize = 4;
 /// After this much work, a survey waits for the next call. On a large roadmap, both together would take too long.
 const BUSY: Duration = Duration::from_millis(20);
 
-/// What a usual core needs for one unit of the router's work.
-const LEG: Duration = Duration::from_nanos(2300);
-/// The same for each robot in a step of planning, in a round of grants, and in a survey.
+/// What a usual core needs for each robot in a step of planning, in a round of grants, and in a survey.
 const PLAN: Duration = Duration::from_nanos(7000);
 const GRANT: Duration = Duration::from_nanos(1300);
 const SURVEY: Duration = Duration::from_nanos(800);
-/// The same for each lane in a division, and for each vertex in a layout.
+/// The same for each lane in a division.
 const DIVISION: Duration = Duration::from_nanos(100);
-const LAYOUT: Duration = Duration::from_nanos(2200);
 
 #[derive(Clone, Debug)]
 pub(crate) struct Leader {
@@ -95,8 +95,10 @@ pub(crate) struct Leader {
     rules: Rules,
     /// The stations and the parking places beside those of the rules.
     places: [Vec<Point>; 2],
-    /// Those that the dispatcher's zones were made from.
+    /// The resources, and whether the dispatcher's zones were made from others.
     resources: Vec<Resource>,
+    is_outdated: bool,
+    next_zones: Running<Stepwise<Result<Prepared, Invalid>>>,
     dispatcher: Dispatcher,
     surveyor: Surveyor,
     state: State,
@@ -141,8 +143,10 @@ impl Hash for Leader {
 impl Leader {
     pub(crate) fn new(rules: Rules, resources: &[Resource]) -> Result<Self, Invalid> {
         Ok(Leader {
-            dispatcher: Dispatcher::new(plain_kinds(&rules, resources)?),
+            dispatcher: Dispatcher::new(at_once(Prepared::new((rules.clone(), resources.to_vec())))?),
             resources: resources.to_vec(),
+            is_outdated: false,
+            next_zones: Running::Idle,
             work: Duration::ZERO,
             surveyor: Surveyor::default(),
             rules,
@@ -154,41 +158,52 @@ impl Leader {
 
     /// Checks that the planner can work with these `resources`.
     pub(crate) fn check_resources(&self, resources: &[Resource]) -> Result<(), Invalid> {
-        plain_kinds(&self.rules, resources).map(drop)
+        Zones::check(&self.rules, resources)
     }
 
-    /// Plans and grants with these `resources` from now on. What is granted stays.
-    pub(crate) fn set_resources(&mut self, resources: &[Resource]) -> Result<(), Invalid> {
-        let mut rules = self.rules.clone().with_more_places(&self.places);
-        if self.resources == resources {
-            // The zones and the layout take long to find, and do not depend on the places.
-            let known = self.dispatcher.kinds().clone();
-            rules.roadmap = known.rules.roadmap.clone();
-            known.zones.add_stations(&mut rules);
-            self.dispatcher.set_kinds(Kinds::new(rules, known.zones.clone()));
-            self.dispatcher.clear();
-        } else {
-            self.dispatcher = Dispatcher::new(plain_kinds(&rules, resources)?);
-            self.resources = resources.to_vec();
-            self.work += times(LAYOUT, rules.roadmap.vertex_count());
+    /// Plans and grants with these `resources` as soon as their zones are prepared. What is granted stays.
+    pub(crate) fn set_resources(&mut self, resources: &[Resource]) {
+        if self.resources != resources {
+            (self.resources, self.is_outdated, self.next_zones) = (resources.to_vec(), true, Running::Idle);
         }
+    }
+
+    /// Has these stations and parking places beside those of the rules from now on.
+    pub(crate) fn set_places(&mut self, places: [Vec<Point>; 2]) {
+        if core::mem::replace(&mut self.places, places) != self.places {
+            self.plan_on(self.dispatcher.prepared());
+        }
+    }
+
+    /// Does a slice of the preparation for new resources, if one is due.
+    fn prepare_zones(&mut self, cx: &mut Context<'_>) {
+        if self.is_outdated && self.next_zones.is_idle() {
+            let preparation = Stepwise::new((self.rules.clone(), self.resources.clone()), Prepared::new);
+            self.next_zones = Running::now(preparation, cx.now.time);
+        }
+        let done = self.next_zones.poll(cx.now.time, &mut cx.travel);
+        if let Some(result) = done.and_then(|preparation| preparation.into_result()) {
+            self.is_outdated = false;
+            // The witness that took the change has checked it. At worst, leases alone keep robots apart in a new resource.
+            if let Ok(prepared) = result {
+                self.plan_on(prepared);
+            }
+        }
+    }
+
+    /// Forgets all plans, and makes new ones on this roadmap.
+    fn plan_on(&mut self, prepared: Prepared) {
+        let rules = self.rules.clone().with_more_places(&self.places);
+        self.dispatcher = Dispatcher::new(prepared.with_places_of(rules));
         for tracked in self.state.robots.values_mut() {
             tracked.kind = Some(0);
             tracked.find_stop(tracked.intent(), self.dispatcher.kinds());
         }
-        Ok(())
     }
 
-    /// Has these stations and parking places beside those of the rules from now on.
-    pub(crate) fn set_places(
-        &mut self,
-        places: [Vec<Point>; 2],
-        resources: &[Resource],
-    ) -> Result<(), Invalid> {
-        match core::mem::replace(&mut self.places, places) == self.places {
-            true => Ok(()),
-            false => self.set_resources(resources),
-        }
+    pub(crate) fn computations(&mut self) -> impl Iterator<Item = &mut dyn Lendable> {
+        let zones: &mut dyn Lendable = &mut self.next_zones;
+        iter::once(zones).chain(self.dispatcher.computations())
     }
 
     /// About how long a usual core needs for the work since the last call. Call this after each survey.
@@ -197,12 +212,16 @@ impl Leader {
     }
 
     pub(crate) fn next_timeout(&self) -> Option<Time> {
-        let (state, term) = (&self.state, self.state.term.as_ref()?);
+        let (state, Some(term)) = (&self.state, &self.state.term) else {
+            return self.next_zones.due();
+        };
         let has_work = !term.is_writing() && (state.may_grant || term.has_changes);
         let times = [
             Some(state.next_plan),
             has_work.then_some(state.next_round),
             state.intruders.next_timeout(),
+            self.next_zones.due(),
+            self.dispatcher.next_timeout(),
         ];
         times.into_iter().flatten().min()
     }
@@ -282,6 +301,7 @@ impl Leader {
         store: &mut Store,
         cx: &mut Context<'_>,
     ) {
+        self.prepare_zones(cx);
         let (state, rules, now) = (&mut self.state, &self.rules, cx.now.time);
         if me.is_none() && state.term.is_none() {
             return;
@@ -302,7 +322,7 @@ impl Leader {
         if let Some(term) = &state.term {
             state.intruders.step(term, &mut state.robots, rules, cx);
         }
-        if now >= state.next_plan {
+        if self.dispatcher.compute(cx) || now >= state.next_plan {
             self.plan(roster, cx);
         }
         let state = &mut self.state;
@@ -507,13 +527,6 @@ impl Leader {
 
 fn times(each: Duration, count: usize) -> Duration {
     each * u32::try_from(count).unwrap_or(u32::MAX)
-}
-
-/// The kinds of a fleet whose robots are all alike, with the zones of these `resources`.
-fn plain_kinds(rules: &Rules, resources: &[Resource]) -> Result<Kinds, Invalid> {
-    let mut rules = rules.clone();
-    let zones = Zones::apply(&mut rules, resources)?;
-    Ok(Kinds::new(rules, Arc::new(zones)))
 }
 
 impl State {

@@ -27,13 +27,13 @@ pub(super) struct Planning<'a> {
 impl Planning<'_> {
     /// Returns whether more is to be done at once.
     pub(super) fn step(&mut self, roster: &Roster<'_>, cx: &mut Context<'_>) -> bool {
-        self.sort_into_kinds(roster);
+        self.sort_into_kinds(roster, cx);
         self.bring_in(cx);
         self.dispatcher
             .step((self.table, self.spots), self.robots, roster, cx)
     }
 
-    fn sort_into_kinds(&mut self, roster: &Roster<'_>) {
+    fn sort_into_kinds(&mut self, roster: &Roster<'_>, cx: &mut Context<'_>) {
         let kinds = self.dispatcher.kinds().clone();
         let build = |(robot, tracked): (&RobotId, &Tracked)| {
             let known = (roster.robot)(*robot);
@@ -58,10 +58,7 @@ impl Planning<'_> {
             .filter(|build| !kinds.is_plain(build))
             .cloned()
             .collect();
-        let is_new = !kinds.are_for(&unusual);
-        if is_new {
-            self.dispatcher.set_kinds(kinds.with(unusual));
-        }
+        let is_new = self.dispatcher.follow_builds(unusual, cx);
         let kinds = self.dispatcher.kinds();
         for ((robot, tracked), build) in self.robots.iter_mut().zip(&builds) {
             // A witness that has just started can hear a robot's report before its abilities, which name its lanes.

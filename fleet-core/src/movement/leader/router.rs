@@ -4,6 +4,7 @@ use alloc::collections::VecDeque;
 use alloc::sync::Arc;
 use alloc::vec;
 use alloc::vec::Vec;
+use core::time::Duration;
 
 use super::booking::{Action, Booking};
 use super::distances::{Distances, Field};
@@ -27,6 +28,8 @@ const HELPERS: usize = 12;
 const DISPLACED: u32 = 3;
 /// After this much work in one step, all searches fail. The leader must not fall silent.
 const MOST_WORK: usize = 100_000;
+/// What a usual core needs to check a leg, which is the unit of the router's work.
+pub(super) const LEG: Duration = Duration::from_nanos(2300);
 /// To check a leg takes about as long as this many moves or vertices take elsewhere.
 const PER_LEG: usize = 16;
 /// A roadmap with more vertices does not fit into the processor's cache, so each of them takes twice as long.

@@ -1,9 +1,11 @@
 //! The roadmap as the planner needs it: lanes with headings and prices, and conflicts as pairs of vertices.
 
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::mix::{Mix, pair};
 use super::settings::{PlannerSettings, Spacing};
+use crate::computation::Slicer;
 use crate::movement::{Floor, Roadmap};
 
 /// No robot, vertex or cost.
@@ -31,10 +33,11 @@ pub(super) struct Lists<T> {
 }
 
 impl<T> Lists<T> {
-    fn new<I: Iterator<Item = T>>(count: usize, mut list: impl FnMut(u32) -> I) -> Self {
+    /// `list` appends the items for a number, and returns how many pieces of floor it has looked at.
+    async fn new(count: usize, list: impl Fn(u32, &mut Vec<T>) -> usize, slicer: &mut Slicer) -> Self {
         let (mut starts, mut items) = (alloc::vec![0], Vec::new());
         for k in 0..count as u32 {
-            items.extend(list(k));
+            slicer.count(list(k, &mut items), 20).await;
             starts.push(items.len());
         }
         Lists { starts, items }
@@ -69,23 +72,30 @@ pub(super) struct Graph {
     pub(super) has_core: bool,
     pub(super) mix: Mix,
     /// By pair of size classes, for each vertex, then each lane: the moves in conflict with it that common ends do not reveal.
-    near: Vec<Lists<(u32, u32)>>,
+    near: Vec<Arc<Lists<(u32, u32)>>>,
     /// Whether there are any. There are none on a grid with small robots.
     pub(super) is_tight: bool,
 }
 
 impl Graph {
-    pub(super) fn new(roadmap: &Roadmap, settings: &PlannerSettings) -> Self {
+    pub(super) async fn new(roadmap: &Roadmap, settings: &PlannerSettings, slicer: &mut Slicer) -> Self {
         let vertices = roadmap.vertex_count();
-        let link = |lane: u32, vertex: u32| Link {
-            vertex,
-            lane,
-            heading: if settings.turns { heading(roadmap, lane) } else { 0 },
+        let links = |at: u32, lanes: &[u32], links: &mut Vec<Link>| {
+            for &lane in lanes.iter().filter(|lane| is_used(roadmap, Floor::Lane(**lane))) {
+                let (from, to) = ends(roadmap, Floor::Lane(lane));
+                links.push(Link {
+                    vertex: if from == at { to } else { from },
+                    lane,
+                    heading: if settings.turns { heading(roadmap, lane) } else { 0 },
+                });
+            }
+            lanes.len()
         };
-        let used = |lane: &&u32| is_used(roadmap, Floor::Lane(**lane));
-        let near = near_moves(roadmap);
+        let out = Lists::new(vertices, |at, out| links(at, roadmap.lanes_from(at), out), slicer).await;
+        let into = Lists::new(vertices, |at, into| links(at, roadmap.lanes_to(at), into), slicer).await;
+        let near = near_moves(roadmap, slicer).await;
+        let room = roadmap.room_ahead(slicer).await;
         let lanes = || (0..roadmap.lane_count() as u32).map(|lane| roadmap.lane(lane));
-        let room = roadmap.room_ahead();
         Graph {
             roadmap: roadmap.clone(),
             spacing: settings.spacing,
@@ -95,14 +105,8 @@ impl Graph {
             turns_take_steps: settings.turns,
             // Either gives about 130 windows on an open grid.
             steps: if settings.turns { super::moves::LONGEST } else { 3 },
-            out: Lists::new(vertices, |vertex| {
-                let lanes = roadmap.lanes_from(vertex).iter().filter(used);
-                lanes.map(|&lane| link(lane, roadmap.lane(lane).to))
-            }),
-            into: Lists::new(vertices, |vertex| {
-                let lanes = roadmap.lanes_to(vertex).iter().filter(used);
-                lanes.map(|&lane| link(lane, roadmap.lane(lane).from))
-            }),
+            out,
+            into,
             prices: alloc::vec![STEP; roadmap.lane_count()],
             traps: lanes()
                 .map(|lane| room[lane.to as usize] < room[lane.from as usize])
@@ -113,19 +117,21 @@ impl Graph {
             has_core: (0..vertices as u32).any(|vertex| roadmap.is_core(vertex)),
             mix: Mix::uniform(roadmap),
             is_tight: !near.items.is_empty(),
-            near: alloc::vec![near],
+            near: alloc::vec![Arc::new(near)],
         }
     }
 
     /// The first roadmap of `mix` must be the graph's own.
-    pub(super) fn set_mix(&mut self, mix: &Mix) {
+    pub(super) async fn set_mix(&mut self, mix: &Mix, slicer: &mut Slicer) {
         let is_known = |(k, roadmap): &(usize, &Roadmap)| {
             let known = self.mix.roadmaps.get(*k);
             known.is_some_and(|known| known.radius() == roadmap.radius())
         };
         let known = mix.roadmaps.iter().enumerate().take_while(is_known).count();
         self.near.truncate(known);
-        self.near.extend(mix.roadmaps[known..].iter().map(near_moves));
+        for roadmap in &mix.roadmaps[known..] {
+            self.near.push(Arc::new(near_moves(roadmap, slicer).await));
+        }
         self.is_tight = self.near.iter().any(|near| !near.items.is_empty());
         self.mix = mix.clone();
     }
@@ -156,17 +162,20 @@ impl Graph {
     }
 }
 
-fn near_moves(roadmap: &Roadmap) -> Lists<(u32, u32)> {
+async fn near_moves(roadmap: &Roadmap, slicer: &mut Slicer) -> Lists<(u32, u32)> {
     let vertices = roadmap.vertex_count();
-    Lists::new(vertices + roadmap.lane_count(), |k| {
+    let list = |k: u32, moves: &mut Vec<(u32, u32)>| {
         let floor = k
             .checked_sub(vertices as u32)
             .map_or(Floor::Vertex(k), Floor::Lane);
-        let others = roadmap.conflicts(floor).iter();
-        let others =
-            others.filter(move |other| is_used(roadmap, **other) && is_near(roadmap, floor, **other));
-        others.map(|other| ends(roadmap, *other))
-    })
+        let others = roadmap.conflicts(floor);
+        let near = others
+            .iter()
+            .filter(|other| is_used(roadmap, **other) && is_near(roadmap, floor, **other));
+        moves.extend(near.map(|other| ends(roadmap, *other)));
+        others.len()
+    };
+    Lists::new(vertices + roadmap.lane_count(), list, slicer).await
 }
 
 /// The quarter turns from one heading to another.

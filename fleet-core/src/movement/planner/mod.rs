@@ -40,6 +40,7 @@ use self::search::Search;
 pub use self::settings::{PlannerSettings, Spacing};
 use self::table::Table;
 use self::windows::{Traveller, Windows};
+use crate::computation::{Slicer, at_once};
 use crate::invalid::{Invalid, Problem};
 use crate::movement::{Floor, Roadmap};
 use crate::random::Random;
@@ -103,11 +104,23 @@ impl Planner {
                 PlannerSettings::MAX_EFFORT.into(),
             ));
         }
-        let (mut graph, mut random) = (Graph::new(roadmap, settings), Random::new(settings.seed));
+        Ok(at_once(Planner::prepare(
+            roadmap,
+            settings,
+            &mut Slicer::default(),
+        )))
+    }
+
+    /// Does the work of [`new`](Self::new) for valid `settings`. It cannot pause while it works out the guidance.
+    pub(super) async fn prepare(roadmap: &Roadmap, settings: &PlannerSettings, slicer: &mut Slicer) -> Self {
+        let (mut graph, mut random) = (
+            Graph::new(roadmap, settings, slicer).await,
+            Random::new(settings.seed),
+        );
         if settings.guidance {
             guidance::set_prices(&mut graph, settings.robots, &mut random);
         }
-        Ok(Planner {
+        Planner {
             effort: settings.effort,
             is_lame: settings.is_lame,
             random,
@@ -121,7 +134,7 @@ impl Planner {
             kept: vec![false; graph.vertices()],
             work: 0,
             graph: Arc::new(graph),
-        })
+        }
     }
 
     /// Returns the next move of each robot, in the order of `robots`.
@@ -164,8 +177,8 @@ impl Planner {
     }
 
     /// Plans for these kinds of robots from now on.
-    pub(super) fn set_mix(&mut self, mix: &Mix) {
-        Arc::make_mut(&mut self.graph).set_mix(mix);
+    pub(super) async fn set_mix(&mut self, mix: &Mix, slicer: &mut Slicer) {
+        Arc::make_mut(&mut self.graph).set_mix(mix, slicer).await;
         self.fields.forget();
         (self.jams, self.escort) = (Jams::default(), None);
     }

@@ -5,6 +5,7 @@ use alloc::vec::Vec;
 use super::lists::Lists;
 use super::sweep::{self, Line};
 use super::{Lane, RADII, Roadmap};
+use crate::computation::{Slicer, at_once};
 use crate::invalid::{Invalid, Problem, at_most, in_range};
 use crate::limits;
 use crate::place::{Place, Point};
@@ -261,7 +262,12 @@ impl RoadmapBuilder {
         even.iter()
             .flatten()
             .for_each(|cut| shapes.push([[cut.point; 2]]));
-        let near = sweep::overlaps(&shapes, self.radius, |shape| shape as usize)?;
+        let near = at_once(sweep::overlaps(
+            &shapes,
+            self.radius,
+            |shape| shape as usize,
+            &mut Slicer::default(),
+        ))?;
         let mut shape = given;
         for (road, (cuts, (from, to, _))) in even.iter_mut().zip(self.roads.keys()).enumerate() {
             let in_the_way: Vec<bool> = (shape..shape + cuts.len())

@@ -43,14 +43,23 @@ impl<T> Lists<T> {
 
 impl Lists<u32> {
     /// Makes `count` sorted lists from pairs of a list's number and an item.
-    pub(super) fn of(count: usize, pairs: impl Iterator<Item = (u32, u32)>) -> Self {
-        let mut pairs: Vec<_> = pairs.collect();
-        pairs.sort_unstable();
-        Lists {
-            ends: (0..count as u32)
-                .map(|list| pairs.partition_point(|pair| pair.0 <= list))
-                .collect(),
-            items: pairs.iter().map(|pair| pair.1).collect(),
+    pub(super) fn of(count: usize, pairs: impl Iterator<Item = (u32, u32)> + Clone) -> Self {
+        let mut ends = alloc::vec![0; count];
+        pairs.clone().for_each(|(list, _)| ends[list as usize] += 1);
+        // Each end is the start of its list at first, and moves on with each item.
+        let mut total = 0;
+        for end in &mut ends {
+            total += core::mem::replace(end, total);
         }
+        let mut items = alloc::vec![0; total];
+        for (list, item) in pairs {
+            items[ends[list as usize]] = item;
+            ends[list as usize] += 1;
+        }
+        let starts = core::iter::once(&0).chain(&ends);
+        starts
+            .zip(&ends)
+            .for_each(|(start, end)| items[*start..*end].sort_unstable());
+        Lists { ends, items }
     }
 }

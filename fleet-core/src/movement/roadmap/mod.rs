@@ -14,12 +14,14 @@ use core::{fmt, iter};
 pub use builder::RoadmapBuilder;
 pub use capacity::{Capacity, Flaw};
 use lists::Lists;
-use parts::Role;
+use parts::{PASS, Role};
 pub(super) use sweep::{Line, distance, distance_to, share_of};
 pub(crate) use sweep::{along, discs_overlap, is_on, nearest_on, reaches};
 
+use crate::computation::{Slicer, at_once};
 use crate::invalid::{Invalid, at_most, in_range};
 use crate::place::Point;
+use crate::resource::Region;
 use crate::sorted::Sort;
 use crate::travel::{Cell, GridMap};
 
@@ -113,10 +115,15 @@ impl Lane {
 /// # Ok::<(), fleet_core::Invalid>(())
 /// ```
 #[derive(Clone)]
-pub struct Roadmap(Arc<Content>);
-
-struct Content {
+pub struct Roadmap {
     radius: f64,
+    graph: Arc<Graph>,
+    /// Those of all vertices, then those of all lanes.
+    conflicts: Arc<Lists<Floor>>,
+}
+
+/// All that does not depend on the size of the robots.
+struct Graph {
     points: Vec<Point>,
     /// The points in their order, each with its vertex.
     sorted: Vec<(Point, u32)>,
@@ -124,10 +131,47 @@ struct Content {
     bends: Lists<Point>,
     leaving: Lists<u32>,
     arriving: Lists<u32>,
-    /// Those of all vertices, then those of all lanes.
-    conflicts: Lists<Floor>,
+
     roles: Vec<Role>,
     dead_ends: usize,
+}
+
+impl Graph {
+    async fn new(points: Vec<Point>, lanes: Vec<Lane>, bends: Lists<Point>, slicer: &mut Slicer) -> Self {
+        let count = points.len();
+        let mut sorted: Vec<_> = points.iter().copied().zip(0..).collect();
+        sorted.order();
+        slicer.count(count, 10 * PASS).await;
+        let leaving = Lists::of(count, lanes.iter().map(|lane| lane.from).zip(0..));
+        let arriving = Lists::of(count, lanes.iter().map(|lane| lane.to).zip(0..));
+        slicer.count(count + lanes.len(), 2 * PASS).await;
+        let (roles, dead_ends) = parts::roles(count, &lanes, slicer).await;
+        Graph {
+            points,
+            sorted,
+            lanes,
+            bends,
+            leaving,
+            arriving,
+            roles,
+            dead_ends,
+        }
+    }
+
+    /// The lines of each vertex, then of each lane.
+    async fn shapes(&self, slicer: &mut Slicer) -> Lists<Line> {
+        let mut shapes = Lists::new();
+        self.points.iter().for_each(|point| shapes.push([[*point; 2]]));
+        for (k, lane) in self.lanes.iter().enumerate() {
+            let (from, to) = (self.points[lane.from as usize], self.points[lane.to as usize]);
+            match lane.by_lift {
+                true => shapes.push([[from; 2], [to; 2]]),
+                false => shapes.push(lines(from, self.bends.get(k), to)),
+            }
+            slicer.count(1, 3 * PASS).await;
+        }
+        shapes
+    }
 }
 
 /// The straight lines of a way.
@@ -143,47 +187,20 @@ impl Roadmap {
 
     fn new(radius: f64, points: Vec<Point>, lanes: Vec<Lane>, bends: Lists<Point>) -> Result<Self, Invalid> {
         at_most("lanes", lanes.len(), Self::MAX_LANES)?;
-        let mut shapes = Lists::new();
-        points.iter().for_each(|point| shapes.push([[*point; 2]]));
-        for (k, lane) in lanes.iter().enumerate() {
-            let (from, to) = (points[lane.from as usize], points[lane.to as usize]);
-            match lane.by_lift {
-                true => shapes.push([[from; 2], [to; 2]]),
-                false => shapes.push(lines(from, bends.get(k), to)),
-            }
-        }
-        let count = points.len();
-        let conflicts = sweep::overlaps(&shapes, radius, |shape| {
-            shape
-                .checked_sub(count as u32)
-                .map_or(Floor::Vertex(shape), Floor::Lane)
-        })?;
-        Ok(Self::with_conflicts(radius, points, lanes, bends, conflicts))
+        let slicer = &mut Slicer::default();
+        let graph = at_once(Graph::new(points, lanes, bends, slicer));
+        at_once(Self::of_graph(Arc::new(graph), radius, slicer))
     }
 
-    fn with_conflicts(
-        radius: f64,
-        points: Vec<Point>,
-        lanes: Vec<Lane>,
-        bends: Lists<Point>,
-        conflicts: Lists<Floor>,
-    ) -> Self {
-        let count = points.len();
-        let mut sorted: Vec<_> = points.iter().copied().zip(0..).collect();
-        sorted.order();
-        let (roles, dead_ends) = parts::roles(count, &lanes);
-        Roadmap(Arc::new(Content {
-            leaving: Lists::of(count, lanes.iter().map(|lane| lane.from).zip(0..)),
-            arriving: Lists::of(count, lanes.iter().map(|lane| lane.to).zip(0..)),
+    async fn of_graph(graph: Arc<Graph>, radius: f64, slicer: &mut Slicer) -> Result<Self, Invalid> {
+        let (count, shapes) = (graph.points.len() as u32, graph.shapes(slicer).await);
+        let floor = |shape: u32| shape.checked_sub(count).map_or(Floor::Vertex(shape), Floor::Lane);
+        let conflicts = Arc::new(sweep::overlaps(&shapes, radius, floor, slicer).await?);
+        Ok(Roadmap {
             radius,
-            points,
-            sorted,
-            lanes,
-            bends,
+            graph,
             conflicts,
-            roles,
-            dead_ends,
-        }))
+        })
     }
 
     /// Makes the roadmap of a grid, for discs of `radius` metres. It has a vertex in each free cell, row by row from
@@ -213,28 +230,23 @@ impl Roadmap {
     }
 
     /// The same vertices and lanes, with the conflicts of discs of another `radius`.
-    pub(super) fn with_radius(&self, radius: f64) -> Result<Roadmap, Invalid> {
-        Self::new(
-            radius,
-            self.0.points.clone(),
-            self.0.lanes.clone(),
-            self.0.bends.clone(),
-        )
+    pub(super) async fn with_radius(&self, radius: f64, slicer: &mut Slicer) -> Result<Roadmap, Invalid> {
+        Self::of_graph(self.graph.clone(), radius, slicer).await
     }
 
     /// Returns the radius of the robots, in metres.
     pub fn radius(&self) -> f64 {
-        self.0.radius
+        self.radius
     }
 
     /// Returns the number of vertices.
     pub fn vertex_count(&self) -> usize {
-        self.0.points.len()
+        self.graph.points.len()
     }
 
     /// Returns the number of lanes. Each direction counts.
     pub fn lane_count(&self) -> usize {
-        self.0.lanes.len()
+        self.graph.lanes.len()
     }
 
     /// Returns the position of a vertex.
@@ -242,7 +254,7 @@ impl Roadmap {
     /// # Panics
     /// If there is no such vertex.
     pub fn point(&self, vertex: u32) -> Point {
-        self.0.points[vertex as usize]
+        self.graph.points[vertex as usize]
     }
 
     /// Returns the vertex at `point`, to a micrometre. Of several, it is the nearest.
@@ -252,7 +264,7 @@ impl Roadmap {
 
     /// The vertices within this many `metres` of `point`, the nearest first.
     pub(super) fn vertices_near(&self, point: Point, metres: f64) -> Vec<u32> {
-        let sorted = &self.0.sorted;
+        let sorted = &self.graph.sorted;
         let rest = &sorted[sorted.partition_point(|(other, _)| other.x() < point.x() - metres)..];
         let column = rest
             .iter()
@@ -262,6 +274,18 @@ impl Roadmap {
             .collect();
         near.order_by(|a, b| a.0.distance(point).total_cmp(&b.0.distance(point)));
         near.into_iter().map(|(_, vertex)| *vertex).collect()
+    }
+
+    /// The vertices in `region`, in no order.
+    pub(super) fn vertices_in(&self, region: Region) -> impl Iterator<Item = u32> {
+        let sorted = &self.graph.sorted;
+        let rest = &sorted[sorted.partition_point(|(point, _)| point.x() < region.min.x())..];
+        let columns = rest
+            .iter()
+            .take_while(move |(point, _)| point.x() <= region.max.x());
+        columns
+            .filter(move |(point, _)| region.contains(*point))
+            .map(|(_, vertex)| *vertex)
     }
 
     /// The last vertex to which lanes lead from `vertex` that each bring a robot nearer to `point`.
@@ -300,12 +324,12 @@ impl Roadmap {
 
     /// Returns the lanes that begin at `vertex`, in order.
     pub fn lanes_from(&self, vertex: u32) -> &[u32] {
-        self.0.leaving.get(vertex as usize)
+        self.graph.leaving.get(vertex as usize)
     }
 
     /// Returns the lanes that end at `vertex`, in order.
     pub fn lanes_to(&self, vertex: u32) -> &[u32] {
-        self.0.arriving.get(vertex as usize)
+        self.graph.arriving.get(vertex as usize)
     }
 
     /// Returns the lane with this number.
@@ -313,12 +337,12 @@ impl Roadmap {
     /// # Panics
     /// If there is no such lane.
     pub fn lane(&self, lane: u32) -> Lane {
-        self.0.lanes[lane as usize]
+        self.graph.lanes[lane as usize]
     }
 
     /// Returns the points that a lane passes between its ends. A straight lane has none.
     pub fn bends(&self, lane: u32) -> &[Point] {
-        self.0.bends.get(lane as usize)
+        self.graph.bends.get(lane as usize)
     }
 
     /// Returns all other floor that conflicts with `floor`, in order. So a lane conflicts with its own ends.
@@ -326,25 +350,34 @@ impl Roadmap {
         let count = self.vertex_count();
         match floor {
             Floor::Vertex(vertex) if vertex as usize >= count => &[],
-            Floor::Vertex(vertex) => self.0.conflicts.get(vertex as usize),
-            Floor::Lane(lane) => self.0.conflicts.get(count.saturating_add(lane as usize)),
+            Floor::Vertex(vertex) => self.conflicts.get(vertex as usize),
+            Floor::Lane(lane) => self.conflicts.get(count.saturating_add(lane as usize)),
         }
     }
 
     /// For each vertex, how many vertices a robot on it can still drive around on. It falls where no way leads back.
-    pub(super) fn room_ahead(&self) -> Vec<u32> {
-        parts::room_ahead(self.vertex_count(), &self.0.lanes)
+    pub(super) async fn room_ahead(&self, slicer: &mut Slicer) -> Vec<u32> {
+        parts::room_ahead(self.vertex_count(), &self.graph.lanes, slicer).await
     }
 
     /// For each vertex, one that stands for all to which open lanes lead, and from which they lead back.
-    pub(super) fn parts(&self, is_open: impl Fn(u32) -> bool) -> Vec<u32> {
-        let open = (0..).zip(&self.0.lanes).filter(|(number, _)| is_open(*number));
-        let arcs: Vec<_> = open.map(|(_, lane)| (lane.from, lane.to)).collect();
-        parts::strong_parts(self.vertex_count(), &arcs)
+    pub(super) async fn parts(&self, is_open: impl Fn(u32) -> bool, slicer: &mut Slicer) -> Vec<u32> {
+        let mut arcs = Vec::new();
+        for (number, lane) in (0..).zip(&self.graph.lanes) {
+            if is_open(number) {
+                arcs.push((lane.from, lane.to));
+            }
+            slicer.count(1, 2 * PASS).await;
+        }
+        parts::strong_parts(self.vertex_count(), &arcs, slicer).await
     }
 
     fn role(&self, vertex: u32) -> Role {
-        self.0.roles.get(vertex as usize).copied().unwrap_or(Role::CutOff)
+        self.graph
+            .roles
+            .get(vertex as usize)
+            .copied()
+            .unwrap_or(Role::CutOff)
     }
 
     /// Returns whether `vertex` is in the core.
@@ -369,7 +402,7 @@ impl Roadmap {
 
     /// Returns the number of dead ends. One that branches counts once.
     pub fn dead_end_count(&self) -> usize {
-        self.0.dead_ends
+        self.graph.dead_ends
     }
 }
 

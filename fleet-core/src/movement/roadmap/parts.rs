@@ -7,9 +7,13 @@ use core::cmp::Reverse;
 
 use super::Lane;
 use super::lists::Lists;
+use crate::computation::Slicer;
 use crate::sorted::Sort;
 
 const NONE: u32 = u32::MAX;
+
+/// The nanoseconds for each vertex and each arc in one pass over a graph.
+pub(super) const PASS: u64 = 10;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Role {
@@ -22,7 +26,7 @@ pub(super) enum Role {
 }
 
 /// The role of each vertex, and the number of dead ends.
-pub(super) fn roles(count: usize, lanes: &[Lane]) -> (Vec<Role>, usize) {
+pub(super) async fn roles(count: usize, lanes: &[Lane], slicer: &mut Slicer) -> (Vec<Role>, usize) {
     let mut in_lift = vec![false; count];
     for ride in lanes.iter().filter(|lane| lane.by_lift) {
         (in_lift[ride.from as usize], in_lift[ride.to as usize]) = (true, true);
@@ -30,9 +34,12 @@ pub(super) fn roles(count: usize, lanes: &[Lane]) -> (Vec<Role>, usize) {
     let all: Vec<_> = lanes.iter().map(|lane| (lane.from, lane.to)).collect();
     let mut driven = all.clone();
     driven.retain(|&(from, to)| !in_lift[from as usize] && !in_lift[to as usize]);
-    let core = largest_block(&neighbours(&strong_parts(count, &driven), &driven));
+    let near = neighbours(&strong_parts(count, &driven, slicer).await, &driven);
+    slicer.count(count + 2 * driven.len(), PASS).await;
+    let core = largest_block(&near);
+    slicer.count(count + near.total(), PASS).await;
 
-    let part = strong_parts(count, &all);
+    let part = strong_parts(count, &all, slicer).await;
     let mut roles = vec![Role::CutOff; count];
     if core.is_empty() {
         let members = Lists::of(count, part.iter().copied().zip(0..));
@@ -46,6 +53,7 @@ pub(super) fn roles(count: usize, lanes: &[Lane]) -> (Vec<Role>, usize) {
         return (roles, 0);
     }
     let near = neighbours(&part, &all);
+    slicer.count(count + near.total(), PASS).await;
     core.iter()
         .for_each(|&vertex| roles[vertex as usize] = Role::Core);
     let mut open: VecDeque<_> = core.iter().map(|&vertex| (vertex, vertex)).collect();
@@ -66,10 +74,10 @@ pub(super) fn roles(count: usize, lanes: &[Lane]) -> (Vec<Role>, usize) {
 }
 
 /// For each vertex, the size of the largest part that a way leads to, and in which a way leads from each vertex to each other.
-pub(super) fn room_ahead(count: usize, lanes: &[Lane]) -> Vec<u32> {
+pub(super) async fn room_ahead(count: usize, lanes: &[Lane], slicer: &mut Slicer) -> Vec<u32> {
     let arcs: Vec<_> = lanes.iter().map(|lane| (lane.from, lane.to)).collect();
     let mut sizes = vec![0; count];
-    for part in strong_parts(count, &arcs) {
+    for part in strong_parts(count, &arcs, slicer).await {
         sizes[part as usize] += 1;
     }
     let mut parts: Vec<u32> = (0..count as u32)
@@ -83,6 +91,7 @@ pub(super) fn room_ahead(count: usize, lanes: &[Lane]) -> Vec<u32> {
     for part in parts {
         flood(&backwards, part, &mut marks);
     }
+    slicer.count(count + arcs.len(), PASS).await;
     marks.into_iter().map(|part| sizes[part as usize]).collect()
 }
 
@@ -105,7 +114,7 @@ fn flood(next: &Lists<u32>, start: u32, marks: &mut [u32]) -> bool {
 }
 
 /// For each vertex, one that stands for all to which there is a way and a way back (Kosaraju).
-pub(super) fn strong_parts(count: usize, arcs: &[(u32, u32)]) -> Vec<u32> {
+pub(super) async fn strong_parts(count: usize, arcs: &[(u32, u32)], slicer: &mut Slicer) -> Vec<u32> {
     let forwards = Lists::of(count, arcs.iter().copied());
     let (mut seen, mut finished, mut way) = (vec![false; count], Vec::new(), Vec::new());
     for root in 0..count {
@@ -122,11 +131,13 @@ pub(super) fn strong_parts(count: usize, arcs: &[(u32, u32)]) -> Vec<u32> {
             }
         }
     }
+    slicer.count(count + arcs.len(), PASS).await;
     let backwards = Lists::of(count, arcs.iter().map(|&(from, to)| (to, from)));
     let mut part = vec![NONE; count];
     for &vertex in finished.iter().rev() {
         flood(&backwards, vertex, &mut part);
     }
+    slicer.count(count + arcs.len(), PASS).await;
     part
 }
 

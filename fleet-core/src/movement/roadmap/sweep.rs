@@ -4,9 +4,11 @@ use alloc::vec;
 use alloc::vec::Vec;
 
 use super::lists::Lists;
+use crate::computation::Slicer;
 use crate::invalid::{Invalid, Problem};
 use crate::place::Point;
 use crate::resource::Region;
+use crate::sorted::SortedMap;
 
 /// Discs that overlap by fewer metres only touch. Rounding errors must not decide.
 const TOUCH: f64 = 1e-6;
@@ -105,51 +107,96 @@ fn are_near(a: Line, b: Line, reach: f64) -> bool {
     !is_beyond(a, b) && !is_beyond(b, a) && (ends_near(a, b) || ends_near(b, a) || parts(a, b) && parts(b, a))
 }
 
-/// For each shape, the others that a disc of `radius` on it overlaps with, in order. `name` turns their numbers into
-/// items.
-///
-/// Lines are sorted into squares, and compared only with those of the nine squares around.
-pub(super) fn overlaps<T>(
-    shapes: &Lists<Line>,
-    radius: f64,
-    name: impl Fn(u32) -> T,
-) -> Result<Lists<T>, Invalid> {
-    let lines = || (0..shapes.count()).flat_map(|k| shapes.get(k).iter().map(move |line| (k as u32, *line)));
-    let metres: f64 = lines().map(|(_, [from, to])| from.distance(to)).sum();
-    // With pieces of the mean length, there are at most twice as many pieces as lines.
-    let longest = (2.0 * radius).max(1.5 * metres / shapes.total().max(1) as f64);
-    let side = longest + 2.0 * radius;
-    let squares = |line: Line| {
-        let pieces = (line[0].distance(line[1]) / longest) as u32 + 1;
+/// Lines with the numbers of their shapes, sorted into squares. Lines whose discs overlap are in neighbouring squares.
+struct Squares {
+    /// The length of the pieces of a line that count for one square each, and the side of a square.
+    longest: f64,
+    side: f64,
+    /// By the column of the square, in the order of the rows.
+    columns: SortedMap<i64, Vec<(i64, u32, Line)>>,
+}
+
+impl Squares {
+    async fn new(shapes: &Lists<Line>, radius: f64, slicer: &mut Slicer) -> Self {
+        let lines = (0..shapes.count()).flat_map(|shape| shapes.get(shape));
+        let metres: f64 = lines.map(|[from, to]| from.distance(*to)).sum();
+        // With pieces of the mean length, there are at most twice as many pieces as lines.
+        let longest = (2.0 * radius).max(1.5 * metres / shapes.total().max(1) as f64);
+        let mut squares = Squares {
+            longest,
+            side: longest + 2.0 * radius,
+            columns: SortedMap::new(),
+        };
+        for shape in 0..shapes.count() {
+            for &line in shapes.get(shape) {
+                for [x, y] in squares.of(line) {
+                    squares
+                        .columns
+                        .entry(x)
+                        .or_default()
+                        .push((y, shape as u32, line));
+                }
+            }
+            slicer.count(shapes.get(shape).len(), 100).await;
+        }
+        for column in squares.columns.values_mut() {
+            column.sort_unstable_by_key(|entry| entry.0);
+            slicer.count(column.len(), 30).await;
+        }
+        squares
+    }
+
+    fn of(&self, line: Line) -> impl Iterator<Item = [i64; 2]> + use<> {
+        let (pieces, side) = ((line[0].distance(line[1]) / self.longest) as u32 + 1, self.side);
         (0..pieces).map(move |k| {
             let middle = along(line, (f64::from(k) + 0.5) / f64::from(pieces));
             [middle.x(), middle.y()].map(|metres| libm::floor(metres / side) as i64)
         })
-    };
-    let mut index: Vec<([i64; 2], u32, Line)> = lines()
-        .flat_map(|(shape, line)| squares(line).map(move |square| (square, shape, line)))
-        .collect();
-    index.sort_unstable_by_key(|entry| entry.0);
-    let around = |[x, y]: [i64; 2]| {
-        [x - 1, x, x + 1].map(|x| {
-            let rest = &index[index.partition_point(|entry| entry.0 < [x, y - 1])..];
-            &rest[..rest.partition_point(|entry| entry.0 <= [x, y + 1])]
+    }
+
+    /// The lines of the nine squares around one.
+    fn around(&self, [x, y]: [i64; 2]) -> impl Iterator<Item = &[(i64, u32, Line)]> {
+        self.columns.range(x - 1..=x + 1).map(move |(_, column)| {
+            let rest = &column[column.partition_point(|entry| entry.0 < y - 1)..];
+            &rest[..rest.partition_point(|entry| entry.0 <= y + 1)]
         })
-    };
+    }
+
+    /// How many pairs of lines are in neighbouring squares.
+    async fn pairs(&self, slicer: &mut Slicer) -> usize {
+        let mut pairs = 0_usize;
+        for (x, column) in &self.columns {
+            for square in column.chunk_by(|a, b| a.0 == b.0) {
+                let others: usize = self.around([*x, square[0].0]).map(<[_]>::len).sum();
+                pairs = pairs.saturating_add(others.saturating_mul(square.len()));
+            }
+            slicer.count(column.len(), 10).await;
+        }
+        pairs
+    }
+}
+
+/// For each shape, the others that a disc of `radius` on it overlaps with, in order. `name` turns their numbers into
+/// items.
+pub(super) async fn overlaps<T>(
+    shapes: &Lists<Line>,
+    radius: f64,
+    name: impl Fn(u32) -> T,
+    slicer: &mut Slicer,
+) -> Result<Lists<T>, Invalid> {
+    let squares = Squares::new(shapes, radius, slicer).await;
     let crowded = || Invalid::new("radius", Problem::Other(CROWDED));
-    let compared = index.chunk_by(|a, b| a.0 == b.0).fold(0_usize, |sum, square| {
-        let others: usize = around(square[0].0).iter().map(|column| column.len()).sum();
-        sum.saturating_add(others.saturating_mul(square.len()))
-    });
-    if compared > COMPARED {
+    if squares.pairs(slicer).await > COMPARED {
         return Err(crowded());
     }
     let (mut all, mut found) = (Lists::new(), Vec::new());
     let mut found_by = vec![usize::MAX; shapes.count()];
     for shape in 0..shapes.count() {
         found_by[shape] = shape;
+        let mut compared = 0;
         for &line in shapes.get(shape) {
-            for column in squares(line).flat_map(around) {
+            for column in squares.of(line).flat_map(|square| squares.around(square)) {
+                compared += column.len();
                 for &(_, other, its) in column {
                     if found_by[other as usize] != shape && discs_overlap(line, its, radius) {
                         found_by[other as usize] = shape;
@@ -163,6 +210,7 @@ pub(super) fn overlaps<T>(
         if all.total() > OVERLAPS {
             return Err(crowded());
         }
+        slicer.count(compared, 10).await;
     }
     Ok(all)
 }

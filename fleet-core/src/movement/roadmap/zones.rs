@@ -1,36 +1,39 @@
 //! Floor that holds one robot at a time although it has room for more, such as a lift or a door.
 
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::lists::Lists;
-use super::parts::strong_parts;
+use super::parts::{PASS, strong_parts};
 use super::sweep::OVERLAPS;
-use super::{Floor, Lane, Roadmap};
+use super::{Floor, Graph, Lane, Roadmap};
+use crate::computation::{Slicer, at_once};
 use crate::invalid::{Invalid, Problem};
 use crate::sorted::{Sort, SortedMap, SortedSet};
+
+/// The nanoseconds for each conflict that is copied and sorted, and for each piece of floor that is looked up.
+const CONFLICT: u64 = 10;
+const LOOK_UP: u64 = 100;
 
 impl Roadmap {
     /// For each lift, its stops.
     pub(in crate::movement) fn lifts(&self) -> Vec<SortedSet<u32>> {
-        let rides = self.0.lanes.iter().filter(|lane| lane.by_lift);
+        let rides = self.graph.lanes.iter().filter(|lane| lane.by_lift);
         let rides: Vec<_> = rides
             .flat_map(|lane| [(lane.from, lane.to), (lane.to, lane.from)])
             .collect();
-        let (parts, mut lifts) = (
-            strong_parts(self.vertex_count(), &rides),
-            SortedMap::<u32, SortedSet<u32>>::new(),
-        );
+        let parts = at_once(strong_parts(self.vertex_count(), &rides, &mut Slicer::default()));
+        let mut lifts = SortedMap::<u32, SortedSet<u32>>::new();
         for (stop, _) in rides {
             lifts.entry(parts[stop as usize]).or_default().insert(stop);
         }
         lifts.into_values().collect()
     }
 
-    /// The same roadmap, in which all floor of one zone conflicts.
-    pub(in crate::movement) fn with_zones(&self, zones: &[Vec<Floor>]) -> Result<Roadmap, Invalid> {
-        if zones
-            .iter()
-            .map(|zone| zone.len().saturating_pow(2))
+    /// Checks that zones with these `sizes`, in pieces of floor, do not add too many conflicts.
+    pub(in crate::movement) fn check_zones(sizes: impl Iterator<Item = usize>) -> Result<(), Invalid> {
+        if sizes
+            .map(|size| size.saturating_pow(2))
             .fold(0, usize::saturating_add)
             > OVERLAPS
         {
@@ -38,17 +41,35 @@ impl Roadmap {
                 Problem::Other("cover too many lanes for traffic control: make the regions smaller");
             return Err(Invalid::new("resources", problem));
         }
-        let mut more = SortedMap::<Floor, Vec<Floor>>::new();
+        Ok(())
+    }
+
+    /// The same roadmap, in which all floor of one zone conflicts.
+    pub(in crate::movement) async fn with_zones(
+        &self,
+        zones: &[Vec<Floor>],
+        slicer: &mut Slicer,
+    ) -> Result<Roadmap, Invalid> {
+        Self::check_zones(zones.iter().map(Vec::len))?;
+        let mut more = SortedMap::<Floor, Vec<&[Floor]>>::new();
         for zone in zones {
             zone.iter()
-                .for_each(|floor| more.entry(*floor).or_default().extend(zone));
+                .for_each(|floor| more.entry(*floor).or_default().push(zone));
+            slicer.count(zone.len(), LOOK_UP).await;
         }
-        let of = |floor| [self.conflicts(floor), more.get(&floor).map_or(&[], Vec::as_slice)].concat();
-        Ok(self.changed(self.0.lanes.clone(), of))
+        let of = |floor| {
+            let mut all = self.conflicts(floor).to_vec();
+            more.get(&floor)
+                .into_iter()
+                .flatten()
+                .for_each(|zone| all.extend(*zone));
+            all
+        };
+        Ok(self.changed(self.graph.clone(), of, slicer).await)
     }
 
     /// For each vertex, its *hub*: the vertex that stands for all that it is joined with, both ways, within the `zones`.
-    pub(in crate::movement) fn hubs(&self, zones: &[Vec<Floor>]) -> Vec<u32> {
+    pub(in crate::movement) async fn hubs(&self, zones: &[Vec<Floor>], slicer: &mut Slicer) -> Vec<u32> {
         let mut arcs = Vec::new();
         for zone in zones {
             let has = |vertex: u32| zone.binary_search(&Floor::Vertex(vertex)).is_ok();
@@ -62,14 +83,14 @@ impl Roadmap {
                     .filter(|(from, to)| has(*from) && has(*to)),
             );
         }
-        strong_parts(self.vertex_count(), &arcs)
+        strong_parts(self.vertex_count(), &arcs, slicer).await
     }
 
     /// For the `hub` of each lift, the metres that its shortest ride counts as.
     pub(in crate::movement) fn rides(&self, hub: impl Fn(u32) -> u32) -> SortedMap<u32, f64> {
         let mut rides = SortedMap::new();
         for ride in self
-            .0
+            .graph
             .lanes
             .iter()
             .filter(|lane| lane.by_lift && hub(lane.from) == hub(lane.to))
@@ -82,7 +103,7 @@ impl Roadmap {
 
     /// The roadmap for a planner, to which a zone is one vertex. Lanes keep their numbers, and lead from hub to hub. One
     /// that leads into a lift includes a ride.
-    pub(in crate::movement) fn contracted(&self, hubs: &[u32]) -> Roadmap {
+    pub(in crate::movement) async fn contracted(&self, hubs: &[u32], slicer: &mut Slicer) -> Roadmap {
         let rides = self.rides(|vertex| hubs[vertex as usize]);
         let lane = |lane: &Lane| {
             let [from, to] = [lane.from, lane.to].map(|vertex| hubs[vertex as usize]);
@@ -91,7 +112,7 @@ impl Roadmap {
                 ..Lane::driven(from, to, lane.length + rides.get(&to).copied().unwrap_or(0.0))
             }
         };
-        let lanes: Vec<Lane> = self.0.lanes.iter().map(lane).collect();
+        let lanes: Vec<Lane> = self.graph.lanes.iter().map(lane).collect();
         let hub = |floor: Floor| match floor {
             Floor::Vertex(vertex) => Floor::Vertex(hubs[vertex as usize]),
             Floor::Lane(k) if lanes[k as usize].from == lanes[k as usize].to => {
@@ -102,50 +123,70 @@ impl Roadmap {
         // A robot on a hub may be anywhere in it. One on a lane may first have to cross the hub that the lane leaves.
         let mut users = SortedMap::<Floor, Vec<Floor>>::new();
         for floor in self.floors().filter(|floor| hub(*floor) != *floor) {
-            let Floor::Vertex(vertex) = hub(floor) else {
-                continue;
-            };
-            let ends = |(k, lane): (u32, &Lane)| {
-                (lane.from != lane.to && [lane.from, lane.to].contains(&vertex)).then_some(Floor::Lane(k))
-            };
-            let all = || (0..).zip(&lanes).filter_map(ends).chain([hub(floor)]).collect();
-            users.entry(hub(floor)).or_insert_with(all);
+            users.entry(hub(floor)).or_insert_with(|| alloc::vec![hub(floor)]);
         }
-        let users = |floor: Floor| {
-            users
-                .get(&hub(floor))
-                .cloned()
-                .unwrap_or_else(|| alloc::vec![hub(floor)])
-        };
-        let mut conflicts = SortedMap::<Floor, Vec<Floor>>::new();
+        slicer.count(lanes.len(), 2 * PASS).await;
+        for (k, lane) in (0..).zip(&lanes) {
+            for end in [lane.from, lane.to] {
+                if let Some(users) = users.get_mut(&Floor::Vertex(end))
+                    && lane.from != lane.to
+                {
+                    users.push(Floor::Lane(k));
+                }
+            }
+            slicer.count(2, PASS).await;
+        }
+        // For each piece of the planner's floor, the pieces of this roadmap on which a robot may then be.
+        let mut used = SortedMap::<Floor, Vec<Floor>>::new();
         for floor in self.floors() {
-            let others = in_order(self.conflicts(floor).iter().copied().map(hub).collect());
-            let others: Vec<Floor> = others.into_iter().flat_map(users).collect();
-            users(floor)
-                .into_iter()
-                .for_each(|user| conflicts.entry(user).or_default().extend(&others));
+            let of_hub = users.get(&hub(floor)).map_or(&[][..], Vec::as_slice);
+            of_hub
+                .iter()
+                .for_each(|user| used.entry(*user).or_default().push(floor));
+            slicer.count(1 + 10 * of_hub.len(), PASS).await;
         }
-        self.changed(lanes.clone(), |floor| {
-            conflicts.get(&floor).cloned().unwrap_or_default()
-        })
+        let of = |user: Floor| {
+            let own = (!users.contains_key(&hub(user))).then_some(user);
+            let floors = used.get(&user).into_iter().flatten().copied().chain(own);
+            let others = in_order(
+                floors
+                    .flat_map(|floor| self.conflicts(floor))
+                    .copied()
+                    .map(hub)
+                    .collect(),
+            );
+            let mut all = Vec::new();
+            for other in &others {
+                all.extend(
+                    users
+                        .get(other)
+                        .map_or(core::slice::from_ref(other), Vec::as_slice),
+                );
+            }
+            all
+        };
+        let (points, bends) = (self.graph.points.clone(), self.graph.bends.clone());
+        let graph = Graph::new(points, lanes.clone(), bends, slicer).await;
+        self.changed(Arc::new(graph), of, slicer).await
     }
 
-    fn changed(&self, lanes: Vec<Lane>, conflicts_of: impl Fn(Floor) -> Vec<Floor>) -> Roadmap {
+    async fn changed(
+        &self,
+        graph: Arc<Graph>,
+        conflicts_of: impl Fn(Floor) -> Vec<Floor>,
+        slicer: &mut Slicer,
+    ) -> Roadmap {
         let mut conflicts = Lists::new();
         for floor in self.floors() {
-            conflicts.push(
-                in_order(conflicts_of(floor))
-                    .into_iter()
-                    .filter(|other| *other != floor),
-            );
+            let others = conflicts_of(floor);
+            slicer.count(1, LOOK_UP + others.len() as u64 * CONFLICT).await;
+            conflicts.push(in_order(others).into_iter().filter(|other| *other != floor));
         }
-        Self::with_conflicts(
-            self.radius(),
-            self.0.points.clone(),
-            lanes,
-            self.0.bends.clone(),
-            conflicts,
-        )
+        Roadmap {
+            radius: self.radius,
+            graph,
+            conflicts: Arc::new(conflicts),
+        }
     }
 }
 

@@ -52,8 +52,7 @@ impl Node {
         }
         let movement = &mut self.extensions.movement;
         for leader in movement.leader.iter_mut().chain(&mut movement.spare) {
-            // Only resources can be refused, and the leader then goes on as it does without them.
-            let _ = leader.set_places(places.clone(), &self.config.resources);
+            leader.set_places(places.clone());
         }
     }
 

@@ -9,6 +9,7 @@ use core::time::Duration;
 
 use self::bodies::{Bodies, OwnBody};
 use super::Parts;
+use crate::computation::Lendable;
 use crate::config::Config;
 use crate::context::Context;
 use crate::features::Features;
@@ -68,6 +69,10 @@ impl Movement {
         self.leader
             .as_ref()
             .map_or(Ok(()), |leader| leader.check_resources(resources))
+    }
+
+    pub(super) fn computations(&mut self) -> impl Iterator<Item = &mut dyn Lendable> {
+        self.leader.iter_mut().flat_map(|leader| leader.computations())
     }
 
     pub(super) fn next_timeout(&self) -> Option<Time> {
@@ -209,8 +214,7 @@ impl Parts<'_> {
             let robot = |robot| coordinator.member(robot).map(|member| member.robot());
             let changes = self.extensions.resources.changes;
             if core::mem::replace(&mut movement.resource_changes, changes) != changes {
-                // The witness that took the change has checked it. At worst, leases alone keep robots apart in a new resource.
-                let _ = leader.set_resources(&cx.config.resources);
+                leader.set_resources(&cx.config.resources);
             }
             let config = cx.config;
             let stay = |robot, goal| {

@@ -4,6 +4,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::charging::Takes;
+use super::price::Situation;
 use super::service::Service;
 use super::tasks::Held;
 use super::work::Work;
@@ -17,7 +18,7 @@ use crate::message::briefing::Briefing;
 use crate::message::{News, Refusal};
 use crate::output::StopReason;
 use crate::place::Place;
-use crate::schedule::{Job, Schedule};
+use crate::schedule::{Job, Schedule, Surcharge};
 use crate::sorted::SortedMap;
 use crate::standing::Standing;
 use crate::strategy::{Claims, Robot};
@@ -92,7 +93,8 @@ impl Robot for Chooser<'_> {
 
     fn is_barred_from(&self, task: &Task, cx: &mut Context<'_>) -> bool {
         let declines = self.work.pricer().price(task).refusal().is_some();
-        declines || self.work.commitments().forbid(task) || price::is_barred(task, self.work, cx)
+        let situation = Situation::new(self.work, self.service, cx);
+        declines || self.work.commitments().forbid(task) || price::is_barred(task, situation, &mut cx.travel)
     }
 
     fn adds_to(&self, task: &Task) -> bool {
@@ -108,8 +110,8 @@ impl Robot for Chooser<'_> {
         self.work.new_key()
     }
 
-    fn job(&self, key: u32, task: &Task, standing: &Standing, cx: &mut Context<'_>) -> Option<Job> {
-        price::job_of(key, task, standing, self.work, cx)
+    fn surcharge(&self, task: &Task) -> Surcharge {
+        price::surcharge(task, self.work)
     }
 
     fn claim(&mut self, task: Arc<Task>, standing: Standing, epoch: Epoch, cx: &mut Context<'_>) -> bool {
@@ -120,7 +122,12 @@ impl Robot for Chooser<'_> {
         work.drop_task(task.id(), StopReason::Revoked, cx);
         let job = price::job_of(work.new_key(), &task, &standing, work, cx);
         work.replan(cx);
-        let quote = price::of_task(&task, job.as_ref(), work, self.service, cx);
+        let quote = price::of_task(
+            &task,
+            job.as_ref(),
+            Situation::new(work, self.service, cx),
+            &mut cx.travel,
+        );
         let (Ok(quote), Some(job)) = (quote, job) else {
             return false;
         };

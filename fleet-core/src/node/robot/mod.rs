@@ -6,7 +6,7 @@
 //! | part | job |
 //! |---|---|
 //! | `role` | takes the calls of the node, and calls the other parts in order |
-//! | `bidder`, `choose` | get tasks: from a coordinator, or by the robot's own choice |
+//! | `bidder`, `offers`, `choose` | get tasks: from a coordinator, or by the robot's own choice |
 //! | `heartbeat`, `recall` | tell the witnesses how the robot stands |
 //! | `price`, `energy` | say what one more task costs, or why the robot declines it; and when the robot must charge |
 //! | `work` | keeps the leases, the plan and the body in step |
@@ -29,6 +29,7 @@ mod fences;
 mod heartbeat;
 mod motion;
 mod news;
+mod offers;
 mod own_price;
 mod plan;
 mod price;

@@ -1,33 +1,48 @@
 //! What one more task costs the robot, or why the robot declines it.
 
-use alloc::sync::Arc;
-
 use super::charging::Takes;
 use super::service::Service;
 use super::work::Work;
 use crate::bid::Decline;
-use crate::context::Context;
+use crate::config::Config;
+use crate::context::{Context, Moment};
 use crate::message::Activity;
 use crate::planted::{self, Bug};
 use crate::resource;
-use crate::schedule::{Job, Quote, Schedule};
+use crate::schedule::{Job, Quote, Schedule, Surcharge};
 use crate::standing::Standing;
 use crate::task::{Priority, Task};
-use crate::travel::way;
+use crate::travel::HeldUp;
 
-/// Gives the `job` of `task` what the robot adds to it at present.
-///
-/// A robot that would leave its charger adds the way back, as if the task ended only there. So it gets the task only if it is
-/// much nearer than the robots that work.
-pub(super) fn add_own(job: &mut Job, task: &Task, work: &Work, cx: &mut Context<'_>) {
-    let (mut price, schedule) = (work.pricer().price(task), work.plan().schedule());
-    if let Some(charger) = work.charging().may_leave(work.robot()) {
-        let metre = schedule.objective().travel + job.price_of_delay(schedule.objective()) / schedule.speed();
-        let cost = price.cost() + metre * way(&mut cx.travel, job.last(), charger).unwrap_or(0.0);
-        price = price.with_cost(cost);
+/// All that a price depends on, beside the task and the map.
+#[derive(Clone, Copy)]
+pub(super) struct Situation<'a> {
+    pub(super) work: &'a Work,
+    pub(super) service: &'a Service,
+    pub(super) config: &'a Config,
+    pub(super) now: Moment,
+}
+
+impl<'a> Situation<'a> {
+    pub(super) const fn new<'b: 'a>(work: &'a Work, service: &'a Service, cx: &Context<'b>) -> Self {
+        Situation {
+            work,
+            service,
+            config: cx.config,
+            now: cx.now,
+        }
     }
-    let own = (!price.is_nothing()).then(|| [(work.robot().id(), price)]);
-    job.prices = own.map(|own| Arc::new(own.into_iter().collect()));
+}
+
+/// What the robot adds to `task` at present.
+pub(super) fn surcharge(task: &Task, work: &Work) -> Surcharge {
+    let (robot, price) = (work.robot(), work.pricer().price(task));
+    Surcharge::new(
+        robot.id(),
+        price,
+        work.charging().may_leave(robot),
+        work.plan().schedule(),
+    )
 }
 
 /// Prepares `task` for the robot's schedule, which will know it by `key`. `None` if there is no way between its stops.
@@ -39,7 +54,7 @@ pub(super) fn job_of(
     cx: &mut Context<'_>,
 ) -> Option<Job> {
     let mut job = Job::new(key, task, standing, &mut cx.travel)?;
-    add_own(&mut job, task, work, cx);
+    surcharge(task, work).add_to(&mut job, &mut cx.travel);
     Some(job)
 }
 
@@ -47,10 +62,15 @@ pub(super) fn job_of(
 pub(super) fn of_task(
     task: &Task,
     job: Option<&Job>,
-    work: &Work,
-    service: &Service,
-    cx: &mut Context<'_>,
+    situation: Situation<'_>,
+    travel: &mut HeldUp<'_>,
 ) -> Result<Quote, Decline> {
+    let Situation {
+        work,
+        service,
+        config,
+        now,
+    } = situation;
     if let Some(lost) = service.restriction().lost.intersection(task.needs()).next() {
         return Err(Decline::Needs(lost.clone()));
     }
@@ -70,7 +90,7 @@ pub(super) fn of_task(
         return Err(Decline::Own(reason.into()));
     }
     let tasks = work.tasks();
-    if tasks.len() >= cx.config.limits.plan && tasks.gives_way_to(task, cx.now.utc).is_none() {
+    if tasks.len() >= config.limits.plan && tasks.gives_way_to(task, now.utc).is_none() {
         return Err(Decline::Full);
     }
     if tasks.is_one_team_too_many(task) {
@@ -79,22 +99,27 @@ pub(super) fn of_task(
     if work.commitments().forbid(task) {
         return Err(Decline::Load);
     }
-    if is_barred(task, work, cx) {
+    if is_barred(task, situation, travel) {
         return Err(Decline::Unreachable);
     }
-    in_schedule(work.plan().schedule(), job.ok_or(Decline::Unreachable)?, work, cx)
+    in_schedule(
+        work.plan().schedule(),
+        job.ok_or(Decline::Unreachable)?,
+        situation,
+        travel,
+    )
 }
 
 /// What a job adds to this schedule. A robot at work also prices an interruption of that work.
 pub(super) fn in_schedule(
     schedule: &Schedule,
     job: &Job,
-    work: &Work,
-    cx: &mut Context<'_>,
+    situation: Situation<'_>,
+    travel: &mut HeldUp<'_>,
 ) -> Result<Quote, Decline> {
-    let usual = schedule.quote(job, &mut cx.travel);
-    let interrupting = (work.activity() == Activity::Working)
-        .then(|| schedule.quote_interrupting(job, cx.now.utc, &mut cx.travel))
+    let usual = schedule.quote(job, travel);
+    let interrupting = (situation.work.activity() == Activity::Working)
+        .then(|| schedule.quote_interrupting(job, situation.now.utc, travel))
         .flatten();
     match (usual, interrupting) {
         (Ok(usual), Some(other)) if other.terms.total() >= usual.terms.total() => Ok(usual),
@@ -119,9 +144,9 @@ pub(super) fn may_break_off_for(task: &Task, work: &Work) -> bool {
 
 /// Whether the ways of `task` lead through a resource that the robot may not use, over floor that it will not get, or out of
 /// the reach of its radio.
-pub(super) fn is_barred(task: &Task, work: &Work, cx: &mut Context<'_>) -> bool {
-    let stops = task.stops().iter().map(|stop| stop.place);
+pub(super) fn is_barred(task: &Task, situation: Situation<'_>, travel: &mut HeldUp<'_>) -> bool {
+    let (work, stops) = (situation.work, task.stops().iter().map(|stop| stop.place));
     work.briefing().bars(task)
-        || work.is_out_of_reach(task.id(), cx.now.time)
-        || resource::is_barred(&cx.config.resources, work.robot(), stops, cx.travel.map())
+        || work.is_out_of_reach(task.id(), situation.now.time)
+        || resource::is_barred(&situation.config.resources, work.robot(), stops, travel.map())
 }

@@ -73,7 +73,6 @@ mod timers;
 mod trouble;
 mod waiting;
 
-use alloc::boxed::Box;
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 use core::time::Duration;
@@ -93,7 +92,8 @@ use shortlists::Shortlists;
 use timers::{Timer, Timers};
 
 pub(crate) use self::services::Coverage;
-use crate::allocate::{PlanReply, Planning};
+use crate::allocate::PlanReply;
+use crate::computation::Lendable;
 use crate::condition::Condition;
 use crate::config::Config;
 use crate::context::{Context, Moment};
@@ -245,12 +245,8 @@ impl Coordinator {
         self.horizon.handle_reply(reply);
     }
 
-    pub(crate) fn lend_job(&mut self, ticket: u64) -> Option<Box<Planning>> {
-        self.horizon.lend(ticket)
-    }
-
-    pub(crate) fn take_job_back(&mut self, ticket: u64, planning: Box<Planning>, now: Time) {
-        self.horizon.take_back(ticket, planning, now);
+    pub(crate) fn computations(&mut self) -> impl Iterator<Item = &mut dyn Lendable> {
+        self.horizon.computations()
     }
 
     /// This node has stood still. `excuse` moves the time at which a witness was heard, and no robot is lost before `end`.

@@ -7,8 +7,10 @@ use core::time::Duration;
 
 use super::Distributed;
 use super::bidding::{Claims, STRAY};
+use super::choice::{Choosing, Steps, Unmeasured};
 use crate::allocate::consensus::Choice;
 use crate::bid::Decline;
+use crate::computation::Running;
 use crate::config::Config;
 use crate::context::Context;
 use crate::epoch::Epoch;
@@ -18,12 +20,12 @@ use crate::message::Refusal;
 use crate::message::briefing::Briefing;
 use crate::output::{Awarded, Event};
 use crate::place::Place;
-use crate::schedule::{Job, Schedule};
+use crate::schedule::{Job, Schedule, Surcharge};
 use crate::sorted::SortedMap;
 use crate::standing::Standing;
 use crate::task::Task;
 use crate::time::{UtcTime, pause};
-use crate::travel::HeldUp;
+use crate::travel::StandIns;
 
 /// An idle robot with an empty battery looks at this many tasks before it believes that it must charge.
 const LOOKED_AT: usize = 16;
@@ -58,8 +60,8 @@ pub(crate) trait Robot {
     fn restriction(&self) -> &Restriction;
     /// A number for a task that may come into its plan.
     fn new_key(&mut self) -> u32;
-    /// Prepares a task for its plan, with its own price. `None` if there is no way between the stops.
-    fn job(&self, key: u32, task: &Task, standing: &Standing, cx: &mut Context<'_>) -> Option<Job>;
+    /// What it adds to the price of the task.
+    fn surcharge(&self, task: &Task) -> Surcharge;
     /// Takes a task that it chose, and claims it; `false` if it does not fit any more.
     fn claim(&mut self, task: Arc<Task>, standing: Standing, epoch: Epoch, cx: &mut Context<'_>) -> bool;
     /// Under a later epoch somebody else had a task that it claims, and it is open again: lets it go, if it has not begun
@@ -100,7 +102,9 @@ impl Distributed {
             self.agenda.look_at_all(&self.board);
             self.agenda.stir(cx);
         }
-        self.see_briefing(robot.briefing(), cx);
+        if self.choosing.is_idle() {
+            self.see_briefing(robot.briefing(), cx);
+        }
         let Some(claims) = robot.new_claims(self.bidding.claimed()) else {
             return;
         };
@@ -135,12 +139,8 @@ impl Distributed {
         let named = before.inherited.keys().chain(briefing.inherited.keys());
         let changed = named.filter(|task| before.inherited.get(task) != briefing.inherited.get(task));
         let changed: Vec<TaskId> = changed.copied().collect();
-        if !changed.is_empty() {
-            changed.iter().for_each(|task| self.consensus.close(*task));
-            // A choice that outlasted this would keep the job with the former standing.
-            self.consensus.think(cx.now.time, &mut cx.travel);
-            self.agenda.look_at(changed);
-        }
+        changed.iter().for_each(|task| self.consensus.forget(*task));
+        self.agenda.look_at(changed);
         self.agenda.stir(cx);
     }
 
@@ -174,11 +174,20 @@ impl Distributed {
     /// Chooses, and claims what is settled.
     pub(super) fn think(&mut self, robot: Option<&mut (dyn Robot + '_)>, cx: &mut Context<'_>) {
         let Some(robot) = robot else {
+            self.choosing = Running::Idle;
             self.agenda.take_to_look_at();
             self.consensus.think(cx.now.time, &mut cx.travel);
             return;
         };
         let now = cx.now.time;
+        let was_interrupted = !self.choosing.is_idle();
+        if let Some(choosing) = self.choosing.poll(now, &mut cx.travel) {
+            self.consensus.take_over(choosing.consensus, now);
+            self.steps = Steps::default();
+        } else if !self.choosing.is_idle() {
+            // The open tasks must stay as they are in its copy, so their news waits on the agenda.
+            return;
+        }
         self.agenda.look_at(self.bidding.rested(now));
         let (room, only_now) = robot.room(cx.now.utc, cx.config);
         if self.bidding.set_only_now(only_now) {
@@ -186,8 +195,9 @@ impl Distributed {
         }
         if self.bidding.set_only_critical(robot.takes_only_critical()) {
             // The prices of the critical tasks change too, by the way back to the charger.
-            self.board.iter().for_each(|(task, _)| self.consensus.close(task));
-            self.consensus.think(now, &mut cx.travel);
+            self.board
+                .iter()
+                .for_each(|(task, _)| self.consensus.forget(task));
             self.agenda.look_at_all(&self.board);
         }
         let mut tasks = self.agenda.take_to_look_at().into_iter();
@@ -203,20 +213,16 @@ impl Distributed {
             }
         }
         self.see_claims(robot, cx);
-        // A new plan makes all prices unknown, so a choice that has begun is finished first.
-        let was_interrupted = self.consensus.is_interrupted();
+        // A new plan makes all prices unknown, so the robot first claims what it has chosen with the last one.
         if !was_interrupted {
             if self.bidding.see_holdups(cx.travel.holdups()) {
-                self.consensus.remeasure(&mut cx.travel);
+                self.steps.outdated = Some(0);
             }
             if self.bidding.takes_plan(cx) {
-                let plan = robot.plan(cx);
-                self.consensus.rebase(plan, &mut cx.travel);
+                self.steps.plan = Some(robot.plan(cx));
                 self.window.see_plan(false);
             }
-            if !self.measure(robot, cx) {
-                return self.agenda.interrupt(now);
-            }
+            self.move_window(robot, cx);
         }
         let room = if self.holds_back { 0 } else { room };
         // Who is advised does its part, and no more than one task that nobody else came for.
@@ -224,9 +230,15 @@ impl Distributed {
         self.consensus
             .set_limit(room.min(most.unwrap_or(cx.config.limits.bundle)));
         self.consensus.set_bound(robot.waits_for_team());
-        self.consensus.think_until(now, &mut cx.travel, HeldUp::is_spent);
-        if self.consensus.is_interrupted() {
-            return self.agenda.interrupt(now);
+        if !self.steps.advance(&mut self.consensus, now, &mut cx.travel) {
+            let choosing = Choosing {
+                steps: self.steps.clone(),
+                consensus: self.consensus.clone(),
+                now,
+                stand_ins: StandIns::of(cx.travel.holdups().cloned()),
+            };
+            self.choosing = Running::next(choosing, now);
+            return;
         }
         self.claim_what_is_settled(robot, cx);
         let finds_nothing = room > 0 && self.consensus.choices().next().is_none();
@@ -244,30 +256,25 @@ impl Distributed {
         self.agenda.think_by(self.bidding.next(now));
     }
 
-    /// Measures the tasks that have come into the window. Returns `false` if some must wait for the next call.
-    fn measure(&mut self, robot: &mut dyn Robot, cx: &mut Context<'_>) -> bool {
-        for task in self
-            .window
-            .choose(&self.consensus, self.advice.tasks().unwrap_or_default())
-        {
+    /// Drops the jobs of the tasks that have left the window, and lets those be measured that have come into it.
+    fn move_window(&mut self, robot: &mut dyn Robot, cx: &Context<'_>) {
+        let advised = self.advice.tasks().unwrap_or_default();
+        let (left, come) = self.window.choose(&self.consensus, advised);
+        for task in left {
             if let Some(urgency) = self.consensus.urgency(task) {
                 self.consensus.open(task, urgency, None);
             }
         }
-        while let Some(task) = self.window.next_to_measure() {
-            let content = self.board.get(task).and_then(|post| post.content());
-            if let Some(((content, submitted), urgency)) = content.zip(self.consensus.urgency(task)) {
-                let (key, standing) = (robot.new_key(), self.bidding.standing(content, *submitted, cx));
-                // A task with one stop has no way of its own, but its price will ask for the way there.
-                cx.travel.expect(content.stops()[0].place);
-                self.consensus
-                    .open(task, urgency, robot.job(key, content, &standing, cx));
-            }
-            if cx.travel.is_spent() {
-                return false;
+        for task in come {
+            if let Some((content, submitted)) = self.board.get(task).and_then(|post| post.content()) {
+                self.steps.unmeasured.push_back(Unmeasured {
+                    key: robot.new_key(),
+                    task: content.clone(),
+                    standing: self.bidding.standing(content, *submitted, cx),
+                    surcharge: robot.surcharge(content),
+                });
             }
         }
-        true
     }
 
     /// Whether a task that the robot claims is open under a later epoch.
@@ -400,8 +407,13 @@ impl Distributed {
             .filter(|(task, _)| !robot.is_barred_from(task, cx))
             .collect();
         for (task, submitted) in able {
-            let standing = cx.standing(task, *submitted);
-            let job = robot.job(u32::MAX, task, &standing, cx);
+            let unmeasured = Unmeasured {
+                key: u32::MAX,
+                task: task.clone(),
+                standing: cx.standing(task, *submitted),
+                surcharge: robot.surcharge(task),
+            };
+            let job = unmeasured.measure(&mut cx.travel);
             let job = job.filter(|job| plan.best_insertion(job, &mut cx.travel) == Err(Decline::Battery));
             if job.is_some_and(|job| robot.charge_for(&job, cx)) {
                 return;

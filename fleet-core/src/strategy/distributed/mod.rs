@@ -20,6 +20,7 @@ mod bidding;
 mod board;
 mod cell_tasks;
 mod cells;
+mod choice;
 mod neighbours;
 mod shortlist;
 mod talk;
@@ -34,11 +35,13 @@ use agenda::Agenda;
 use bidding::Bidding;
 use board::{Board, Heard};
 use cells::Cells;
+use choice::{Choosing, Steps};
 use neighbours::Neighbours;
 use shortlist::Shortlist;
 use window::Window;
 
 use crate::allocate::consensus::{Consensus, Gossip};
+use crate::computation::{Lendable, Running};
 use crate::config::Config;
 use crate::context::Context;
 use crate::epoch::Epoch;
@@ -92,6 +95,9 @@ pub(crate) struct Distributed {
     recalled: SortedMap<TaskId, Recalled>,
     bidding: Bidding,
     window: Window,
+    /// What is left to do for the robot's next choice, and the computation that does so if it did not fit into one call.
+    steps: Steps,
+    choosing: Running<Choosing>,
     /// Signs given.
     number: u32,
     /// Those whom a sign named last; none if somebody has asked since.
@@ -136,6 +142,8 @@ impl Distributed {
             recalled: SortedMap::new(),
             bidding: Bidding::default(),
             window: Window::default(),
+            steps: Steps::default(),
+            choosing: Running::Idle,
             number: 0,
             named: None,
             next_sign: Time::ZERO,
@@ -154,15 +162,23 @@ impl Distributed {
     }
 
     /// Lets the next [`act`](Self::act) go on with an interrupted choice.
-    pub(crate) fn handle_timeout(&mut self) {
+    pub(crate) fn handle_timeout(&mut self, now: Time) {
         self.agenda.handle_timeout();
+        if self.choosing.due().is_some_and(|due| due <= now) {
+            self.agenda.think_by(now);
+        }
     }
 
     pub(crate) fn next_timeout(&self) -> Time {
+        let choosing = self.choosing.due().unwrap_or(Time::NEVER);
         match self.takes_part() {
-            true => self.next_sign.min(self.agenda.next_timeout()),
+            true => self.next_sign.min(self.agenda.next_timeout()).min(choosing),
             false => Time::NEVER,
         }
+    }
+
+    pub(crate) fn computation(&mut self) -> &mut dyn Lendable {
+        &mut self.choosing
     }
 
     /// The fleet's `strategy`, whether the robot on this node chooses for itself, and whether others who do are heard by
@@ -186,6 +202,7 @@ impl Distributed {
 
     /// Its robot wants nothing any more: others decide. What it knows is kept for the next time.
     fn rest(&mut self, cx: &mut Context<'_>) {
+        self.choosing = Running::Idle;
         self.consensus.set_limit(0);
         self.consensus.think(cx.now.time, &mut cx.travel);
         self.consensus.claim(Vec::new());
@@ -236,6 +253,7 @@ impl Distributed {
         if now >= self.agenda.due() {
             self.agenda.calm();
             if self.awaits_shortlist(cx) {
+                self.choosing = Running::Idle;
                 return;
             }
             self.ask_for_missing(cx);

@@ -27,9 +27,8 @@ type Sketch = (Place, OrderedFloat<f64>);
 pub(super) struct Window {
     /// All tasks that the robot may bid for.
     open: SortedMap<TaskId, Sketch>,
-    /// Those that are in the window, and those of them that have yet to be measured.
+    /// Those that are in the window.
     inside: SortedSet<TaskId>,
-    unmeasured: SortedSet<TaskId>,
     page: usize,
     /// After it has seen all pages in vain, the robot stays on the first one until this time.
     rests_until: Time,
@@ -52,7 +51,6 @@ impl Window {
     pub(super) fn close(&mut self, task: TaskId) {
         self.open.remove(&task);
         self.inside.remove(&task);
-        self.unmeasured.remove(&task);
     }
 
     /// The robot has moved on, so other tasks may be the nearest. With `has_claimed`, it may be able to do others too.
@@ -81,11 +79,11 @@ impl Window {
         self.open.len().saturating_sub(PAGE).div_ceil(PAGE).max(1)
     }
 
-    /// Chooses the tasks of the window anew, if that is due, and returns those that have left it. What the robot has
-    /// chosen or is `advised` to do stays inside.
-    pub(super) fn choose(&mut self, consensus: &Consensus, advised: &[TaskId]) -> Vec<TaskId> {
+    /// Chooses the tasks of the window anew, if that is due, and returns those that have left it and those that have come.
+    /// What the robot has chosen or is `advised` to do stays inside.
+    pub(super) fn choose(&mut self, consensus: &Consensus, advised: &[TaskId]) -> (Vec<TaskId>, Vec<TaskId>) {
         if !core::mem::take(&mut self.is_stale) || self.inside.len() == self.open.len() {
-            return Vec::new();
+            return Default::default();
         }
         let mut wanted = self.best(consensus);
         let kept = consensus
@@ -94,14 +92,15 @@ impl Window {
             .chain(advised.iter().copied());
         wanted.extend(kept.filter(|task| self.open.contains_key(task)));
         let before = core::mem::replace(&mut self.inside, wanted);
-        self.unmeasured.retain(|task| self.inside.contains(task));
-        self.unmeasured.extend(self.inside.difference(&before));
-        before.difference(&self.inside).copied().collect()
+        let left = before.difference(&self.inside).copied().collect();
+        (left, self.inside.difference(&before).copied().collect())
     }
 
     fn best(&self, consensus: &Consensus) -> SortedSet<TaskId> {
-        let plan = consensus.plan().filter(|_| self.open.len() > SIZE);
-        let ends = plan.into_iter().flat_map(|plan| {
+        if self.open.len() <= SIZE {
+            return self.open.keys().copied().collect();
+        }
+        let ends = consensus.plan().into_iter().flat_map(|plan| {
             let ends = plan.visits().filter(|visit| visit.last).map(|visit| visit.place);
             ends.chain([plan.start().place])
         });
@@ -123,12 +122,5 @@ impl Window {
             .chain(pages.nth(self.page % self.pages()));
         best.extend(pages.flatten().map(|(.., task)| *task));
         best
-    }
-
-    /// Returns a task of the window that is to be measured now.
-    pub(super) fn next_to_measure(&mut self) -> Option<TaskId> {
-        let task = *self.unmeasured.first()?;
-        self.unmeasured.remove(&task);
-        Some(task)
     }
 }

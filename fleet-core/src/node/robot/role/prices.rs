@@ -2,9 +2,10 @@
 
 use alloc::sync::Arc;
 
-use super::super::price;
+use super::super::price::{self, Situation};
 use super::RobotRole;
 use crate::bid::Decline;
+use crate::computation::Lendable;
 use crate::context::Context;
 use crate::holdup::Holdups;
 use crate::pricing::{OwnPrice, Pricing};
@@ -33,6 +34,10 @@ impl RobotRole {
         self.work.pricer().slowness()
     }
 
+    pub(crate) fn computation(&mut self) -> &mut dyn Lendable {
+        self.bidder.computation()
+    }
+
     /// Plans with the slowness that the application states now.
     pub(crate) fn follow_slowness(&mut self, cx: &mut Context<'_>) {
         if self.work.pricer_mut().read_slowness() {
@@ -52,6 +57,7 @@ impl RobotRole {
         }
         self.work.replan(cx);
         let job = price::job_of(self.work.new_key(), task, standing, &self.work, cx);
-        price::of_task(task, job.as_ref(), &self.work, &self.service, cx)
+        let situation = Situation::new(&self.work, &self.service, cx);
+        price::of_task(task, job.as_ref(), situation, &mut cx.travel)
     }
 }

@@ -12,7 +12,7 @@ mod peers;
 mod plan;
 mod resume;
 mod revise;
-mod running;
+
 mod scheduler;
 mod search;
 mod start;
@@ -28,13 +28,14 @@ use limits::Limits;
 use peers::Peers;
 pub(super) use plan::Plan;
 use revise::{Rest, Revision};
-use running::Running;
+
 use search::Search;
 use work::Work;
 
 use super::facts::Facts;
 use super::market::Market;
 use crate::allocate::{PlanReply, Planning};
+use crate::computation::{Lendable, Running};
 use crate::config::Config;
 use crate::context::Context;
 use crate::ids::{RobotId, TaskId};
@@ -64,9 +65,9 @@ pub(super) struct Horizon {
     arrivals: Arrivals,
     limits: Limits,
     search: Search,
-    revision: Option<(Box<Revision>, Running)>,
-    /// Whether a computation that was lent has not come back in time. The next one might not either, so none is lent.
-    lends_no_more: bool,
+    /// The revision that has begun, and its computation.
+    revision: Option<Box<Revision>>,
+    revising: Running<Planning>,
     /// When the plan was revised, until when only urgent tasks bring about another revision, and when the next one is.
     revised: Time,
     backoff_until: Time,
@@ -132,7 +133,7 @@ impl Horizon {
     /// A task is open. Returns `true` if the plan has called it back, and so knows already who is to have it.
     pub(super) fn see_open(&mut self, task: TaskId, facts: &Facts, cx: &Context<'_>) -> bool {
         let (holder, planned) = (self.held.remove(&task), self.plan.robot_of(task));
-        if let Some((revision, _)) = &mut self.revision {
+        if let Some(revision) = &mut self.revision {
             revision.held.remove(&task);
         }
         let is_called_back = holder.is_some() && planned.is_some() && holder != planned;
@@ -156,7 +157,7 @@ impl Horizon {
         facts: &Facts,
         cx: &Context<'_>,
     ) {
-        if let Some((revision, _)) = &mut self.revision {
+        if let Some(revision) = &mut self.revision {
             revision.missed.insert(task, Some((robot, has_begun)));
         }
         let was_known = self.knows_holder(task, robot);
@@ -171,7 +172,7 @@ impl Horizon {
 
     /// A task has ended, is paused, or went unsold.
     pub(super) fn see_gone(&mut self, task: TaskId, facts: &Facts, cx: &Context<'_>) {
-        if let Some((revision, _)) = &mut self.revision {
+        if let Some(revision) = &mut self.revision {
             revision.missed.insert(task, None);
         }
         self.held.remove(&task);
@@ -221,11 +222,11 @@ impl Horizon {
     }
 
     pub(super) fn next_timeout(&self) -> Option<Time> {
-        let own = match &self.revision {
+        let own = match &self.revising {
+            Running::Idle => self.due,
+            Running::Away(_, deadline) => Some(*deadline),
             // Robots get no awards from a revision until it ends, so the leader finishes it before it resumes a search.
-            Some((_, running)) if running.is_here() => return Some(running.due()),
-            Some((_, running)) => Some(running.due()),
-            None => self.due,
+            here => return here.due(),
         };
         own.into_iter().chain(self.search.next_timeout()).min()
     }
@@ -242,17 +243,15 @@ impl Horizon {
             return false;
         }
         if !facts.plans_for_any(now) || (cx.allocator.is_some() && facts.sells()) {
-            (self.plan, self.held, self.revision, self.due) = Default::default();
+            (self.plan, self.held, self.revision, self.revising, self.due) = Default::default();
             self.search.stop();
             return true;
         }
-        let is_one_lost = self.running().any(|running| running.is_lost(now));
-        self.lends_no_more |= is_one_lost;
-        if self
-            .revision
-            .take_if(|(_, running)| running.is_lost(now))
-            .is_some()
-        {
+        if self.revising.is_away() {
+            self.revising.advance(now, &mut cx.travel);
+        }
+        if self.revising.is_idle() && self.revision.take().is_some() {
+            // The job was never given back.
             self.revise_by(now);
         }
         let mut work = None;
@@ -263,63 +262,40 @@ impl Horizon {
             }
             // News during the revision will be due as if it had ended now, and had been as large as the last one.
             (self.revised, self.backoff_until) = (now, now + self.backoff_until.since(self.revised));
-            self.revision = Some(self.begin(work.insert(Work::of(facts, market, cx)), facts, market, cx));
-        } else if !self
-            .revision
-            .as_ref()
-            .is_some_and(|(_, running)| running.is_here())
-        {
+            self.begin(work.insert(Work::of(facts, market, cx)), facts, market, cx);
+        } else if self.revising.is_idle() || self.revising.is_away() {
             if self.search.advance(cx) {
                 self.revise_by(self.revised + PAUSE);
             }
             return false;
         }
-        while let Some((revision, running)) = self.revision.take() {
-            let planning = match running.advance(cx) {
-                Ok(planning) => planning,
-                Err(running) => {
-                    self.revision = Some((revision, running));
-                    break;
-                }
-            };
+        while let Some(planning) = self.revising.poll(now, &mut cx.travel)
+            && let Some(revision) = self.revision.take()
+        {
             let work = work.get_or_insert_with(|| Work::of(facts, market, cx));
             if revision.is_filled {
-                self.end(*revision, &planning, work, facts, cx);
+                let rest = self.finish(*revision, &planning, work, facts, cx);
+                self.follow_up(rest, work, facts, cx);
                 return true;
             }
-            self.revision = Some(self.go_on(revision, planning, work, facts, cx));
+            self.go_on(revision, planning, work, facts, cx);
         }
         false
     }
 
-    /// Takes over the result of a revision, and decides when the next one is.
-    fn end(
-        &mut self,
-        revision: Revision,
-        planning: &Planning,
-        work: &Work<'_>,
-        facts: &Facts,
-        cx: &mut Context<'_>,
-    ) {
+    /// A revision has ended. Decides when the next one is, and takes in the news that it has missed.
+    fn follow_up(&mut self, rest: Rest, work: &Work<'_>, facts: &Facts, cx: &Context<'_>) {
         let now = cx.now.time;
-        let (
-            Rest {
-                size,
-                has_more,
-                waits,
-            },
-            missed,
-        ) = self.finish(revision, planning, work, facts, cx);
         let (reply, searches_on) = (self.search.awaits_reply(now), self.search.has_next_step(now));
-        let further = size.saturating_sub(revise::GROUP.0) / TASKS_PER_PAUSE;
+        let further = rest.size.saturating_sub(revise::GROUP.0) / TASKS_PER_PAUSE;
         let pause = match self.search.is_draft() && searches_on {
             true => PAUSE,
             false => (PAUSE * (1 + further as u32)).min(cx.config.reoffer),
         };
         let news = self.due.map(|due| due + now.since(self.revised));
         (self.revised, self.backoff_until) = (now, now + pause);
-        let again = (has_more || searches_on).then_some(self.backoff_until);
-        let looks_again = waits.then(|| now + cx.config.heartbeat);
+        let again = (rest.has_more || searches_on).then_some(self.backoff_until);
+        let looks_again = rest.waits.then(|| now + cx.config.heartbeat);
         // With its release a task passes those that are less urgent.
         let releases = work.open.iter().filter_map(|record| record.task.release());
         let release = releases.filter(|release| *release > cx.now.utc).min();
@@ -328,32 +304,16 @@ impl Horizon {
             .into_iter()
             .flatten()
             .min();
-        for (task, news) in missed {
+        for (task, news) in rest.missed {
             match news {
                 Some((robot, has_begun)) => self.see_owner(task, robot, has_begun, facts, cx),
                 None => self.see_gone(task, facts, cx),
             }
         }
     }
-}
 
-/// Computations on another thread.
-impl Horizon {
-    fn running(&mut self) -> impl Iterator<Item = &mut Running> {
-        let revision = self.revision.iter_mut().map(|(_, running)| running);
-        revision.chain(self.search.running())
-    }
-
-    pub(super) fn lend(&mut self, ticket: u64) -> Option<Box<Planning>> {
-        if self.lends_no_more {
-            return None;
-        }
-        self.running().find_map(|running| running.lend(ticket))
-    }
-
-    pub(super) fn take_back(&mut self, ticket: u64, planning: Box<Planning>, now: Time) {
-        if let Some(running) = self.running().find(|running| running.awaits(ticket)) {
-            *running = Running::new(planning, now);
-        }
+    pub(super) fn computations(&mut self) -> impl Iterator<Item = &mut dyn Lendable> {
+        let all = core::iter::once(&mut self.revising).chain(self.search.running());
+        all.map(|running| running as &mut dyn Lendable)
     }
 }

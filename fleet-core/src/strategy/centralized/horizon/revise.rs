@@ -4,11 +4,12 @@ use alloc::boxed::Box;
 use alloc::vec::Vec;
 
 use super::plan::Plan;
-use super::running::Running;
+
 use super::search::{Next, ROUNDS_A_SECOND};
 use super::work::{LOOK, Work};
 use super::{Facts, Horizon, Market};
 use crate::allocate::{Effort, Planning, Replanner, Snapshot};
+use crate::computation::Running;
 use crate::context::Context;
 use crate::ids::{RobotId, TaskId};
 use crate::message::Activity;
@@ -28,6 +29,7 @@ pub(super) struct Rest {
     pub(super) has_more: bool,
     /// Whether it has put off a task.
     pub(super) waits: bool,
+    pub(super) missed: Missed,
 }
 
 /// For each task, the robot that has come to own it and whether that has begun it, or `None` if the task is gone.
@@ -50,13 +52,7 @@ pub(super) struct Revision {
 
 impl Horizon {
     /// Begins to fill the routes.
-    pub(super) fn begin(
-        &mut self,
-        work: &Work<'_>,
-        facts: &Facts,
-        market: &Market,
-        cx: &mut Context<'_>,
-    ) -> (Box<Revision>, Running) {
+    pub(super) fn begin(&mut self, work: &Work<'_>, facts: &Facts, market: &Market, cx: &mut Context<'_>) {
         let was_draft = self.search.is_draft();
         let (snapshot, backlog) = self.resume(work, facts, market, cx);
         let revision = Revision {
@@ -82,7 +78,7 @@ impl Horizon {
             Some(backlog),
             StandIns::of(cx.travel.holdups().cloned()),
         );
-        (Box::new(revision), Running::new(Box::new(planning), cx.now.time))
+        (self.revision, self.revising) = (Some(Box::new(revision)), Running::now(planning, cx.now.time));
     }
 
     /// The routes are filled: begins one step of search.
@@ -93,7 +89,7 @@ impl Horizon {
         work: &Work<'_>,
         facts: &Facts,
         cx: &mut Context<'_>,
-    ) -> (Box<Revision>, Running) {
+    ) {
         price_turns(&mut planning.plan, work, facts);
         let mut changed = core::mem::take(&mut planning.extension.robots);
         changed.extend(planning.changes.iter().filter_map(|change| change.to));
@@ -112,10 +108,10 @@ impl Horizon {
             planning.then_refill();
         }
         revision.is_filled = true;
-        (revision, Running::new(planning, cx.now.time))
+        (self.revision, self.revising) = (Some(revision), Running::now(planning, cx.now.time));
     }
 
-    /// Commits the new plan. Returns what is left to do, and the news that the plan has missed.
+    /// Commits the new plan.
     pub(super) fn finish(
         &mut self,
         revision: Revision,
@@ -123,7 +119,7 @@ impl Horizon {
         work: &Work<'_>,
         facts: &Facts,
         cx: &mut Context<'_>,
-    ) -> (Rest, Missed) {
+    ) -> Rest {
         let (plan, size) = (&planning.plan, planning.plan.tasks().count());
         cx.travel.charge(LOOK * (6 * size) as u32);
         let mut routes = plan.routes();
@@ -145,13 +141,13 @@ impl Horizon {
             }
             self.search.begin_aside(snapshot, effort, cx);
         }
-        let rest = Rest {
+        Rest {
             // To look at a task of the backlog takes about a tenth of what it takes to plan one.
             size: work.robots.len() + size + work.len() / 10,
             has_more,
             waits,
-        };
-        (rest, revision.missed)
+            missed: revision.missed,
+        }
     }
 
     /// Chooses the next step of search. The routes of the `changed` robots have got this many `new` tasks.

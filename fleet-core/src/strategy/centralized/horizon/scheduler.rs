@@ -6,14 +6,14 @@ use alloc::vec::Vec;
 use core::time::Duration;
 
 use super::plan::robots_of;
-use super::running::Running;
-use crate::allocate::{Effort, PlanReply, PlanRequest, Routes, Snapshot};
+
+use crate::allocate::{Effort, PlanReply, PlanRequest, Planning, Routes, Snapshot};
+use crate::computation::Running;
 use crate::context::Context;
 use crate::ids::{RobotId, TaskId};
 use crate::output::Event;
 use crate::sorted::{SortedMap, SortedSet};
 use crate::time::Time;
-use crate::travel::AT_ONCE;
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub(super) struct Scheduler {
@@ -28,8 +28,8 @@ pub(super) struct Scheduler {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Pending {
     deadline: Time,
-    /// `None` if a scheduler does the search, and when it has ended.
-    pub(super) running: Option<Running>,
+    /// Idle if a scheduler does the search, and when it has ended.
+    pub(super) running: Running<Planning>,
     /// How many tasks and robots it has.
     pub(super) tasks: usize,
     pub(super) is_draft: bool,
@@ -60,7 +60,7 @@ impl Scheduler {
             .filter(|one| !one.bound)
             .map(|one| one.task.id());
         let mut pending = Pending {
-            running: None,
+            running: Running::Idle,
             is_draft: effort.is_draft,
             tasks: snapshot.tasks.len() + snapshot.robots.len(),
             deadline: cx.now.time + self.patience.unwrap_or_default(),
@@ -76,32 +76,28 @@ impl Scheduler {
         };
         match self.patience {
             Some(_) => cx.out.event(Event::PlanRequested(Box::new(request))),
-            None => pending.running = Some(Running::new(Box::new(request.begin()), cx.now.time + AT_ONCE)),
+            None => pending.running = Running::next(request.begin(), cx.now.time),
         }
         pending
     }
 
     /// Does a slice of a search that no scheduler does. Returns whether that has ended.
     pub(super) fn advance(&mut self, pending: &mut Pending, cx: &mut Context<'_>) -> bool {
-        match pending.running.take().map(|running| running.advance(cx)) {
-            Some(Ok(planning)) => {
-                self.reply = Some(PlanReply {
-                    number: self.number,
-                    routes: planning.plan.routes(),
-                    unsearched: pending
-                        .unsearched
-                        .difference(&planning.searched)
-                        .copied()
-                        .collect(),
-                });
-                true
-            }
-            Some(Err(running)) => {
-                pending.running = (!running.is_lost(cx.now.time)).then_some(running);
-                pending.running.is_none()
-            }
-            None => false,
+        if pending.running.is_idle() {
+            return false;
         }
+        if let Some(planning) = pending.running.poll(cx.now.time, &mut cx.travel) {
+            self.reply = Some(PlanReply {
+                number: self.number,
+                routes: planning.plan.routes(),
+                unsearched: pending
+                    .unsearched
+                    .difference(&planning.searched)
+                    .copied()
+                    .collect(),
+            });
+        }
+        pending.running.is_idle()
     }
 
     pub(super) fn receive(&mut self, reply: PlanReply) {
@@ -112,7 +108,7 @@ impl Scheduler {
 
     /// Whether the reply may still come.
     pub(super) fn is_busy_with(&self, pending: &Pending, now: Time) -> bool {
-        pending.running.is_some()
+        !pending.running.is_idle()
             || (self.patience.is_some() && self.reply.is_none() && now < pending.deadline)
     }
 

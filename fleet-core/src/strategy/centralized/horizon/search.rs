@@ -4,9 +4,9 @@
 
 use core::time::Duration;
 
-use super::running::Running;
 use super::scheduler::{Pending, Scheduler};
-use crate::allocate::{Effort, GroupSearch, PlanReply, Replanner, Routes, Snapshot};
+use crate::allocate::{Effort, GroupSearch, PlanReply, Planning, Replanner, Routes, Snapshot};
+use crate::computation::Running;
 use crate::context::Context;
 use crate::ids::RobotId;
 use crate::sorted::SortedSet;
@@ -54,12 +54,12 @@ impl Search {
         self.is_unfinished()
     }
 
-    pub(super) fn running(&mut self) -> Option<&mut Running> {
-        self.pending.as_mut()?.running.as_mut()
+    pub(super) fn running(&mut self) -> Option<&mut Running<Planning>> {
+        Some(&mut self.pending.as_mut()?.running)
     }
 
     pub(super) fn next_timeout(&self) -> Option<Time> {
-        Some(self.pending.as_ref()?.running.as_ref()?.due())
+        self.pending.as_ref()?.running.due()
     }
 
     /// Does a slice of the step that runs beside the revisions. Returns whether that has ended.
@@ -87,13 +87,13 @@ impl Search {
     /// Until when the reply of a scheduler may still come.
     pub(super) fn awaits_reply(&self, now: Time) -> Option<Time> {
         let pending = self.pending.as_ref()?;
-        (pending.running.is_none() && self.scheduler.is_busy_with(pending, now)).then(|| pending.deadline())
+        (pending.running.is_idle() && self.scheduler.is_busy_with(pending, now)).then(|| pending.deadline())
     }
 
     /// Drops a step of this node if the plan, which has this many `tasks`, has more than doubled since the step began.
     /// That happens while a long list of tasks is coming in. Returns whether it has dropped one.
     pub(super) fn drop_outgrown(&mut self, tasks: usize) -> bool {
-        let is_outgrown = |pending: &mut Pending| pending.running.is_some() && tasks > 2 * pending.tasks;
+        let is_outgrown = |pending: &mut Pending| !pending.running.is_idle() && tasks > 2 * pending.tasks;
         let Some(pending) = self.pending.take_if(is_outgrown) else {
             return false;
         };
