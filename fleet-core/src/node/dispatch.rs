@@ -252,5 +252,6 @@ impl Parts<'_> {
         if let Some(coordinator) = &mut self.coordinator {
             coordinator.handle_timeout(self.extensions.disk.is_slow, cx);
         }
+        self.extensions.movement.handle_timeout(cx);
     }
 }

@@ -141,7 +141,7 @@ impl Node {
     /// is to be done, `poll_timeout` asks for the next call at once.
     pub fn handle_timeout(&mut self, now: Time, travel: &mut dyn Travel) {
         self.note(|| Input::Timeout(now));
-        self.loans.see_time(now);
+        self.see_overdue_jobs(now);
         self.see_pause(now);
         self.see_absence(now, false);
         if self.gate.is_due(now) {

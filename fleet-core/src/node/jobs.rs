@@ -43,15 +43,6 @@ pub(super) struct Loans {
     has_lost_one: bool,
 }
 
-impl Loans {
-    pub(super) fn see_time(&mut self, now: Time) {
-        if self.deadlines.values().any(|deadline| *deadline <= now) {
-            self.deadlines.clear();
-            self.has_lost_one = true;
-        }
-    }
-}
-
 impl Node {
     /// Takes a computation out of the node that did not fit into one call. Returns `None` if there is none.
     ///
@@ -88,6 +79,20 @@ impl Node {
         if let Some(running) = self.computations().find(|running| running.awaits(job.ticket)) {
             while !job.advance(travel) {}
             running.take_back(job.computation, now);
+        }
+    }
+
+    /// Notes whether a job that the node still needs has not come back in time.
+    pub(super) fn see_overdue_jobs(&mut self, now: Time) {
+        while let Some((&ticket, _)) = self
+            .loans
+            .deadlines
+            .iter()
+            .find(|(_, deadline)| **deadline <= now)
+        {
+            let is_needed = self.computations().any(|running| running.awaits(ticket));
+            self.loans.has_lost_one |= is_needed;
+            self.loans.deadlines.remove(&ticket);
         }
     }
 

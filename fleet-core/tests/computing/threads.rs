@@ -235,19 +235,24 @@ fn large_floor() -> (Site, Rules) {
     (site, rules)
 }
 
-#[test]
-fn the_roadmap_is_prepared_for_a_new_resource_on_the_second_thread() {
-    let (mut site, rules) = large_floor();
-    let mut cell = Resource::new("cell", Kind::Zone);
+/// Adds a zone for one robot, and returns its region.
+fn add_cell(site: &mut Site) -> Region {
     let region = Region::between(Point::new(14.0, 9.0), Point::new(17.0, 12.0));
+    let mut cell = Resource::new("cell", Kind::Zone);
     cell.regions = vec![region];
-
     let mut change = Change::new(site.chief.node().fleet_settings(), "anna", "a new cell");
     change.set_resources(vec![cell]);
     site.chief
         .turn(site.now, &mut site.map)
         .change_settings(&change)
         .unwrap();
+    region
+}
+
+#[test]
+fn the_roadmap_is_prepared_for_a_new_resource_on_the_second_thread() {
+    let (mut site, rules) = large_floor();
+    let region = add_cell(&mut site);
     site.wait(3);
     assert!(site.thread.slices >= 3, "{}", site.thread.slices);
 
@@ -259,6 +264,20 @@ fn the_roadmap_is_prepared_for_a_new_resource_on_the_second_thread() {
     let recording = site.chief.node_mut().take_recording().unwrap();
     let mut replay = Replay::default().with_movement(rules);
     replay.play(&recording, &mut Costly::new(SEARCH)).unwrap();
+}
+
+#[test]
+fn a_leader_without_a_second_thread_prepares_its_roadmap_only_in_timeouts() {
+    let (mut site, _) = large_floor();
+    add_cell(&mut site);
+    let (mut now, node) = (site.now, site.chief.node_mut());
+    node.handle_timeout(now, &mut site.map);
+    // If each of these paid for a slice, the preparation would be over after them.
+    for _ in 0..100 {
+        now = now + Duration::from_micros(2);
+        node.link_down(now, NodeId::from_u128(7), &mut site.map);
+    }
+    assert!(node.take_job().is_some());
 }
 
 #[test]

@@ -48,7 +48,9 @@ pub(super) struct Dispatcher {
     pub(super) watches: Vec<Watch>,
     jams: Jams,
     /// Prepares the roadmap for robots of a new size, or with new rights.
-    next_kinds: Running<Stepwise<Prepared>>,
+    preparing: Running<Stepwise<Prepared>>,
+    /// What that has come to, until the next step takes it over.
+    next_kinds: Option<Prepared>,
     steps: u64,
     /// How often planned moves have waited for each other in a circle, and were dropped.
     pub(super) circles: u64,
@@ -61,7 +63,8 @@ impl Dispatcher {
             slots: SortedMap::new(),
             watches: Vec::new(),
             jams: Jams::new(prepared.planner),
-            next_kinds: Running::Idle,
+            preparing: Running::Idle,
+            next_kinds: None,
             steps: 0,
             circles: 0,
         }
@@ -75,7 +78,7 @@ impl Dispatcher {
     pub(super) fn clear(&mut self) {
         self.router = Router::new(self.router.kinds.clone(), self.router.layout.clone());
         self.jams.clear();
-        self.next_kinds = Running::Idle;
+
         self.slots.clear();
         self.watches.clear();
     }
@@ -92,12 +95,12 @@ impl Dispatcher {
     ///
     /// A preparation that has begun is always finished, or builds that change often could keep a robot waiting for ever.
     pub(super) fn follow_builds(&mut self, builds: SortedSet<Build>, cx: &mut Context<'_>) -> bool {
-        if self.next_kinds.is_idle() && !self.kinds().are_for(&builds) {
+        if !self.awaits_kinds() && !self.kinds().are_for(&builds) {
             let preparation = Stepwise::new((self.prepared(), builds), Prepared::for_builds);
-            self.next_kinds = Running::now(preparation, cx.now.time);
+            self.preparing = Running::now(preparation, cx.now.time);
+            self.prepare_kinds(cx);
         }
-        let done = self.next_kinds.poll(cx.now.time, &mut cx.travel);
-        let Some(prepared) = done.and_then(|preparation| preparation.into_result()) else {
+        let Some(prepared) = self.next_kinds.take() else {
             return false;
         };
         self.jams.set_planner(prepared.planner);
@@ -106,20 +109,32 @@ impl Dispatcher {
         true
     }
 
-    /// Does the slices that are due between two steps. Returns whether new kinds wait for the next step.
-    pub(super) fn compute(&mut self, cx: &mut Context<'_>) -> bool {
+    pub(super) const fn awaits_kinds(&self) -> bool {
+        !self.preparing.is_idle() || self.next_kinds.is_some()
+    }
+
+    /// Returns whether the preparation has ended with this slice.
+    fn prepare_kinds(&mut self, cx: &mut Context<'_>) -> bool {
+        let Some(preparation) = self.preparing.poll(cx.now.time, &mut cx.travel) else {
+            return false;
+        };
+        self.next_kinds = preparation.into_result();
+        true
+    }
+
+    /// Does the slices that are due between two steps. Returns whether the next step should come at once.
+    pub(super) fn handle_timeout(&mut self, cx: &mut Context<'_>) -> bool {
         self.jams.compute(cx.now.time, &mut cx.travel);
-        self.next_kinds.advance(cx.now.time, &mut cx.travel);
-        self.next_kinds.is_done()
+        self.prepare_kinds(cx)
     }
 
     pub(super) fn next_timeout(&self) -> Option<Time> {
-        let kinds = self.next_kinds.due();
+        let kinds = self.preparing.due();
         kinds.into_iter().chain(self.jams.next_timeout()).min()
     }
 
     pub(super) fn computations(&mut self) -> [&mut dyn Lendable; 2] {
-        [&mut self.next_kinds, self.jams.computation()]
+        [&mut self.preparing, self.jams.computation()]
     }
 
     /// Whether the timetable has moves for `robot` that it was not granted.

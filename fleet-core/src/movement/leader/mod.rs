@@ -175,12 +175,15 @@ impl Leader {
         }
     }
 
-    /// Does a slice of the preparation for new resources, if one is due.
-    fn prepare_zones(&mut self, cx: &mut Context<'_>) {
-        if self.is_outdated && self.next_zones.is_idle() {
-            let preparation = Stepwise::new((self.rules.clone(), self.resources.clone()), Prepared::new);
-            self.next_zones = Running::now(preparation, cx.now.time);
+    /// Does the slices that are due. If each frame paid for one, the frames would pile up.
+    pub(crate) fn handle_timeout(&mut self, cx: &mut Context<'_>) {
+        self.prepare_zones(cx);
+        if self.dispatcher.handle_timeout(cx) {
+            self.state.next_plan = cx.now.time;
         }
+    }
+
+    fn prepare_zones(&mut self, cx: &mut Context<'_>) {
         let done = self.next_zones.poll(cx.now.time, &mut cx.travel);
         if let Some(result) = done.and_then(|preparation| preparation.into_result()) {
             self.is_outdated = false;
@@ -212,18 +215,17 @@ impl Leader {
     }
 
     pub(crate) fn next_timeout(&self) -> Option<Time> {
-        let (state, Some(term)) = (&self.state, &self.state.term) else {
-            return self.next_zones.due();
-        };
-        let has_work = !term.is_writing() && (state.may_grant || term.has_changes);
-        let times = [
-            Some(state.next_plan),
-            has_work.then_some(state.next_round),
-            state.intruders.next_timeout(),
-            self.next_zones.due(),
-            self.dispatcher.next_timeout(),
-        ];
-        times.into_iter().flatten().min()
+        let planning = self.state.term.iter().flat_map(|term| {
+            let state = &self.state;
+            let has_work = !term.is_writing() && (state.may_grant || term.has_changes);
+            [
+                Some(state.next_plan),
+                has_work.then_some(state.next_round),
+                state.intruders.next_timeout(),
+            ]
+        });
+        let slices = [self.next_zones.due(), self.dispatcher.next_timeout()];
+        planning.chain(slices).flatten().min()
     }
 
     pub(crate) fn receive(&mut self, robot: RobotId, report: Report, cx: &mut Context<'_>) {
@@ -301,7 +303,11 @@ impl Leader {
         store: &mut Store,
         cx: &mut Context<'_>,
     ) {
-        self.prepare_zones(cx);
+        if self.is_outdated && self.next_zones.is_idle() {
+            let preparation = Stepwise::new((self.rules.clone(), self.resources.clone()), Prepared::new);
+            self.next_zones = Running::now(preparation, cx.now.time);
+            self.prepare_zones(cx);
+        }
         let (state, rules, now) = (&mut self.state, &self.rules, cx.now.time);
         if me.is_none() && state.term.is_none() {
             return;
@@ -322,7 +328,7 @@ impl Leader {
         if let Some(term) = &state.term {
             state.intruders.step(term, &mut state.robots, rules, cx);
         }
-        if self.dispatcher.compute(cx) || now >= state.next_plan {
+        if now >= state.next_plan {
             self.plan(roster, cx);
         }
         let state = &mut self.state;
@@ -454,7 +460,8 @@ impl Leader {
         condition: &dyn Fn(RobotId) -> Option<Condition>,
         cx: &Context<'_>,
     ) -> Option<Survey> {
-        if self.work > BUSY {
+        // Until the kinds are known, a survey would say that a large robot fits everywhere.
+        if self.work > BUSY || self.dispatcher.awaits_kinds() {
             return None;
         }
         let mut surveyor = core::mem::take(&mut self.surveyor);

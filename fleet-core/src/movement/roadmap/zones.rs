@@ -136,27 +136,35 @@ impl Roadmap {
             }
             slicer.count(2, PASS).await;
         }
-        // For each piece of the planner's floor, the pieces of this roadmap on which a robot may then be.
-        let mut used = SortedMap::<Floor, Vec<Floor>>::new();
+        // For each hub, the planner's floor that conflicts with any of the floor in it.
+        let mut near_hubs = SortedMap::<Floor, SortedSet<Floor>>::new();
         for floor in self.floors() {
-            let of_hub = users.get(&hub(floor)).map_or(&[][..], Vec::as_slice);
-            of_hub
-                .iter()
-                .for_each(|user| used.entry(*user).or_default().push(floor));
-            slicer.count(1 + 10 * of_hub.len(), PASS).await;
+            let conflicts = self.conflicts(floor);
+            if users.contains_key(&hub(floor)) {
+                near_hubs
+                    .entry(hub(floor))
+                    .or_default()
+                    .extend(conflicts.iter().copied().map(hub));
+                slicer.count(conflicts.len(), 2 * CONFLICT).await;
+            }
+            slicer.count(1, PASS).await;
         }
         let of = |user: Floor| {
-            let own = (!users.contains_key(&hub(user))).then_some(user);
-            let floors = used.get(&user).into_iter().flatten().copied().chain(own);
-            let others = in_order(
-                floors
-                    .flat_map(|floor| self.conflicts(floor))
-                    .copied()
-                    .map(hub)
-                    .collect(),
-            );
-            let mut all = Vec::new();
-            for other in &others {
+            let (mut others, mut all) = (Vec::new(), Vec::new());
+            if hub(user) == user {
+                let ends = match user {
+                    Floor::Vertex(vertex) => [vertex; 2],
+                    Floor::Lane(lane) => [lanes[lane as usize].from, lanes[lane as usize].to],
+                };
+                let near = ends
+                    .into_iter()
+                    .filter_map(|end| near_hubs.get(&Floor::Vertex(end)));
+                others.extend(near.flatten().copied());
+            }
+            if !users.contains_key(&hub(user)) {
+                others.extend(self.conflicts(user).iter().copied().map(hub));
+            }
+            for other in &in_order(others) {
                 all.extend(
                     users
                         .get(other)

@@ -75,6 +75,12 @@ impl Movement {
         self.leader.iter_mut().flat_map(|leader| leader.computations())
     }
 
+    pub(super) fn handle_timeout(&mut self, cx: &mut Context<'_>) {
+        if let Some(leader) = &mut self.leader {
+            leader.handle_timeout(cx);
+        }
+    }
+
     pub(super) fn next_timeout(&self) -> Option<Time> {
         let leader = self.leader.as_ref().and_then(|leader| leader.next_timeout());
         [self.follower.next_timeout(), self.own_body.next_timeout(), leader]

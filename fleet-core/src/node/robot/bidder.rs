@@ -32,6 +32,8 @@ pub(super) struct Bidder {
     /// The coordinators and the numbers of the lots that the robot has yet to answer.
     unanswered: SortedSet<(NodeId, u32)>,
     pricing: Running<Batch>,
+    /// Whether the robot has answered an award since that batch began.
+    is_outdated: bool,
 }
 
 /// Lots that are priced away from the robot, with a copy of its [`Situation`].
@@ -116,11 +118,14 @@ impl Bidder {
             // A lot may have been closed meanwhile, or its number given to another task.
             bids.retain(|(number, _)| self.offers.take_over((to, *number), &mut batch.offers));
             self.note_answers(to, &bids, work, cx);
+            if self.is_outdated {
+                // Late bids are better than none, because the robot refuses an award that has become too dear.
+                self.unanswered
+                    .extend(bids.iter().map(|(number, _)| (to, *number)));
+            }
             send_bids(to, bids, cx);
         }
-        if self.pricing.is_idle() {
-            self.price_the_rest(work, service, cx);
-        }
+        self.price_the_rest(work, service, cx);
     }
 
     fn next_round(&self, to: NodeId, config: &Config) -> Round {
@@ -128,8 +133,11 @@ impl Bidder {
         Round::new(to, lots.map(|(_, number)| *number).take(config.limits.batch))
     }
 
-    /// Begins a computation for the next batch of lots, if any are left.
+    /// Begins a computation for the next batch of lots, if any are left and none is being priced.
     fn price_the_rest(&mut self, work: &mut Work, service: &Service, cx: &mut Context<'_>) {
+        if !self.pricing.is_idle() {
+            return;
+        }
         self.unanswered.retain(|lot| self.offers.has(*lot));
         let Some((to, _)) = self.unanswered.first().copied() else {
             return;
@@ -145,7 +153,7 @@ impl Bidder {
             now: cx.now,
             stand_ins: StandIns::of(cx.travel.holdups().cloned()),
         };
-        self.pricing = Running::next(batch, cx.now.time);
+        (self.pricing, self.is_outdated) = (Running::next(batch, cx.now.time), false);
     }
 
     /// Returns the answers that fit into this call.
@@ -224,11 +232,10 @@ impl Bidder {
         // The list is complete: what it does not name is sold, or more than this robot keeps in mind.
         self.offers
             .retain(from, |known| known > number || wanted.contains(&known));
-        self.unanswered
-            .extend(wanted.iter().map(|number| (from, *number)));
+        // Lots that wait for a batch keep their turn. Those that do not fit into this call join them.
+        wanted.retain(|number| self.unanswered.insert((from, *number)));
         let mut bids = self.answer_now(Round::new(from, wanted), work, service, cx);
-        // A batch that has begun is for the plan before this award.
-        self.pricing = Running::Idle;
+        self.is_outdated = true;
         self.price_the_rest(work, service, cx);
         let more = bids.split_off(bids.len().min(cx.config.limits.batch));
         let message = match refusal {

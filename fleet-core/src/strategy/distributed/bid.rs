@@ -180,10 +180,10 @@ impl Distributed {
             return;
         };
         let now = cx.now.time;
-        let was_interrupted = !self.choosing.is_idle();
+
         if let Some(choosing) = self.choosing.poll(now, &mut cx.travel) {
             self.consensus.take_over(choosing.consensus, now);
-            self.steps = Steps::default();
+            (self.steps, self.has_chosen) = (Steps::default(), true);
         } else if !self.choosing.is_idle() {
             // The open tasks must stay as they are in its copy, so their news waits on the agenda.
             return;
@@ -214,7 +214,7 @@ impl Distributed {
         }
         self.see_claims(robot, cx);
         // A new plan makes all prices unknown, so the robot first claims what it has chosen with the last one.
-        if !was_interrupted {
+        if !self.has_chosen {
             if self.bidding.see_holdups(cx.travel.holdups()) {
                 self.steps.outdated = Some(0);
             }
@@ -240,9 +240,10 @@ impl Distributed {
             self.choosing = Running::next(choosing, now);
             return;
         }
+        let has_skipped_plan = core::mem::take(&mut self.has_chosen);
         self.claim_what_is_settled(robot, cx);
         let finds_nothing = room > 0 && self.consensus.choices().next().is_none();
-        if (finds_nothing && self.window.turn_page(now, cx.config.reoffer)) || was_interrupted {
+        if (finds_nothing && self.window.turn_page(now, cx.config.reoffer)) || has_skipped_plan {
             self.agenda.stir(cx);
         }
         let idle = room > 0 && self.bidding.claimed().is_empty() && self.consensus.choices().next().is_none();

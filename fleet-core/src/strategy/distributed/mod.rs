@@ -98,6 +98,8 @@ pub(crate) struct Distributed {
     /// What is left to do for the robot's next choice, and the computation that does so if it did not fit into one call.
     steps: Steps,
     choosing: Running<Choosing>,
+    /// Whether that computation has ended, and the robot has yet to claim what it has chosen.
+    has_chosen: bool,
     /// Signs given.
     number: u32,
     /// Those whom a sign named last; none if somebody has asked since.
@@ -144,6 +146,7 @@ impl Distributed {
             window: Window::default(),
             steps: Steps::default(),
             choosing: Running::Idle,
+            has_chosen: false,
             number: 0,
             named: None,
             next_sign: Time::ZERO,
