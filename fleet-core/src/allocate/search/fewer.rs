@@ -36,30 +36,30 @@ impl Search<'_> {
         'spare: while self.spare(&absences) {
             let mut found = false;
             while !found {
-                let part = spent(self.rounds);
+                let part = spent(self.progress.rounds);
                 if part >= 1.0 {
                     break 'spare;
                 }
                 let temperature = heat.at(part, f64::INFINITY);
                 found = (0..ROUNDS).any(|_| self.round_without(&mut absences, temperature));
             }
-            self.keep(self.current);
+            self.keep(self.progress.current);
         }
         self.go_back();
-        self.state.most = self.state.used();
+        self.progress.state.most = self.progress.state.used();
     }
 
     /// Goes on from the best so far.
     fn go_back(&mut self) {
         if let Ok(state) = State::of(self.model, &self.best()) {
-            self.state = state;
+            self.progress.state = state;
         }
-        self.current = self.state.cost(self.model);
+        self.progress.current = self.progress.state.cost(self.model);
     }
 
     /// Takes away the robot whose tasks were left out least often; none if it is the last, or all have tasks that stay.
     fn spare(&mut self, absences: &Absences) -> bool {
-        let (state, model) = (&mut self.state, self.model);
+        let (state, model) = (&mut self.progress.state, self.model);
         let task = |stop: &u32| model.stops[*stop as usize].task;
         let stays = |stop: &u32| model.tasks[task(stop) as usize].fixed;
         let free = state.routes.iter().enumerate().filter(|(_, route)| {
@@ -78,18 +78,18 @@ impl Search<'_> {
         state.mark(model);
         state.along = true;
         state.take(model, robot as u32, 0..stops, 0..0);
-        self.current = self.state.cost(model);
+        self.progress.current = self.progress.state.cost(model);
         true
     }
 
     /// A round that may leave out more tasks than the best, but none that were left out more often than those that are
     /// left out now. Returns whether it leaves out no more than the best.
     fn round_without(&mut self, absences: &mut Absences, temperature: f64) -> bool {
-        let before = absences.of(&self.state.absent);
+        let before = absences.of(&self.progress.state.absent);
         if !self.change() {
             return false;
         }
-        let (absent, best) = (&self.state.absent, &self.best.absent);
+        let (absent, best) = (&self.progress.state.absent, &self.progress.best.absent);
         let sum = absences.of(absent);
         absent.iter().for_each(|task| absences.0[*task as usize] += 1);
         let worth = |absent: &[u32]| -> f64 {
@@ -97,12 +97,12 @@ impl Search<'_> {
             prizes.sum()
         };
         let whole = absent.len() <= best.len() && worth(absent) <= worth(best) + TOLERANCE;
-        let cost = self.state.cost(self.model);
-        let mut as_cheap = || cost < self.current + temperature * self.random.exponential();
+        let cost = self.progress.state.cost(self.model);
+        let mut as_cheap = || cost < self.progress.current + temperature * self.progress.random.exponential();
         if whole || sum < before || (sum == before && as_cheap()) {
-            self.current = cost;
+            self.progress.current = cost;
         } else {
-            self.state.undo(self.model);
+            self.progress.state.undo(self.model);
         }
         whole
     }

@@ -122,6 +122,12 @@ const ROUNDS: u64 = 32;
 #[derive(Clone, Debug)]
 pub struct Search<'a> {
     model: &'a Model,
+    progress: Progress,
+}
+
+/// All that changes during a search.
+#[derive(Clone, Debug)]
+struct Progress {
     state: State,
     orders: Orders,
     reorder: Reorder,
@@ -248,8 +254,7 @@ impl<'a> Search<'a> {
             }
         }
         let current = state.cost(model);
-        let mut search = Search {
-            model,
+        let progress = Progress {
             best: Best {
                 cost: current,
                 routes: alloc::vec![Vec::new(); model.robots.len()],
@@ -265,6 +270,7 @@ impl<'a> Search<'a> {
             heat: (HOT, COLD),
             lenience: None,
         };
+        let mut search = Search { model, progress };
         search.keep(current);
         search
     }
@@ -277,7 +283,7 @@ impl<'a> Search<'a> {
     /// below `hot`.
     #[must_use]
     pub const fn with_heat(mut self, hot: f64, cold: f64) -> Self {
-        self.heat = (hot, cold);
+        self.progress.heat = (hot, cold);
         self
     }
 
@@ -285,19 +291,25 @@ impl<'a> Search<'a> {
     /// if the robots have hardly enough room for all tasks.
     #[must_use]
     pub fn with_lenience(mut self) -> Self {
-        self.lenience = Some(Lenience::new(self.leg()));
+        self.progress.lenience = Some(Lenience::new(self.leg()));
         self
     }
 
     /// Keeps the present plan, with this cost, as the best.
     fn keep(&mut self, cost: f64) {
-        self.best.cost = cost;
-        for (kept, route) in self.best.routes.iter_mut().zip(&self.state.routes) {
+        self.progress.best.cost = cost;
+        for (kept, route) in self
+            .progress
+            .best
+            .routes
+            .iter_mut()
+            .zip(&self.progress.state.routes)
+        {
             kept.clone_from(&route.stops);
         }
-        self.best.absent.clone_from(&self.state.absent);
+        self.progress.best.absent.clone_from(&self.progress.state.absent);
         if self.model.has_chargers() {
-            self.best.charges = self.state.charges(self.model);
+            self.progress.best.charges = self.progress.state.charges(self.model);
         }
     }
 
@@ -312,7 +324,7 @@ impl<'a> Search<'a> {
     pub fn run(&mut self, mut spent: impl FnMut(u64) -> f64) {
         let mut run = self.begin_run();
         loop {
-            let part = spent(self.rounds);
+            let part = spent(self.progress.rounds);
             if part >= 1.0 {
                 return;
             }
@@ -321,7 +333,7 @@ impl<'a> Search<'a> {
     }
 
     fn begin_run(&mut self) -> Run {
-        self.current = self.counted(self.state.cost(self.model));
+        self.progress.current = self.counted(self.progress.state.cost(self.model));
         Run {
             heat: self.temperatures(),
             first: None,
@@ -330,53 +342,56 @@ impl<'a> Search<'a> {
 
     /// Takes the rounds until the next look at the budget, of which this `part` is spent.
     fn go_on(&mut self, run: &mut Run, part: f64) {
-        let (before, begun) = *run.first.get_or_insert((self.rounds, part));
+        let (before, begun) = *run.first.get_or_insert((self.progress.rounds, part));
         let temperature = run
             .heat
-            .at(part, whole_budget(self.rounds - before, part - begun));
+            .at(part, whole_budget(self.progress.rounds - before, part - begun));
         let mut whole = 0;
         for _ in 0..ROUNDS {
             self.round(temperature);
-            whole += u64::from(self.state.absent.len() <= self.best.absent.len());
+            whole += u64::from(self.progress.state.absent.len() <= self.progress.best.absent.len());
         }
-        if let Some(lenience) = &mut self.lenience {
+        if let Some(lenience) = &mut self.progress.lenience {
             lenience.adjust(whole);
-            self.current = self.counted(self.state.cost(self.model));
+            self.progress.current = self.counted(self.progress.state.cost(self.model));
         }
     }
 
     /// The average cost of a leg.
     pub(crate) fn leg(&self) -> f64 {
-        let legs = self.state.legs().max(1) as f64;
-        self.state.ways(self.model).max(1e-9) / legs
+        let legs = self.progress.state.legs().max(1) as f64;
+        self.progress.state.ways(self.model).max(1e-9) / legs
     }
 
     /// The cost that the search compares: with lenience, tasks left out count for less than their prizes.
     fn counted(&self, cost: f64) -> f64 {
-        let relief = |lenience: &Lenience| lenience.relief(self.model, &self.state.absent);
-        cost - self.lenience.as_ref().map_or(0.0, relief)
+        let relief = |lenience: &Lenience| lenience.relief(self.model, &self.progress.state.absent);
+        cost - self.progress.lenience.as_ref().map_or(0.0, relief)
     }
 
     /// The temperatures for the present routes, in units of cost.
     fn temperatures(&self) -> Temperatures {
         let leg = self.leg();
-        Temperatures::new(&self.state, (self.heat.0 * leg, self.heat.1 * leg))
+        Temperatures::new(
+            &self.progress.state,
+            (self.progress.heat.0 * leg, self.progress.heat.1 * leg),
+        )
     }
 
     fn round(&mut self, temperature: f64) {
-        let limit = self.current + temperature * self.random.exponential();
+        let limit = self.progress.current + temperature * self.progress.random.exponential();
         if !self.change_below(limit) {
             return;
         }
-        let cost = self.state.cost(self.model);
+        let cost = self.progress.state.cost(self.model);
         let counted = self.counted(cost);
         if counted < limit {
-            self.current = counted;
-            if cost < self.best.cost - 1e-9 {
+            self.progress.current = counted;
+            if cost < self.progress.best.cost - 1e-9 {
                 self.keep(cost);
             }
         } else {
-            self.state.undo(self.model);
+            self.progress.state.undo(self.model);
         }
     }
 
@@ -387,15 +402,28 @@ impl<'a> Search<'a> {
 
     /// The same, but gives up as soon as the routes cost `limit` or more.
     fn change_below(&mut self, limit: f64) -> bool {
-        self.rounds += 1;
-        let (state, model) = (&mut self.state, self.model);
+        self.progress.rounds += 1;
+        let (state, model) = (&mut self.progress.state, self.model);
         state.mark(model);
-        ruin(state, model, &self.orders.near, &mut self.random);
+        ruin(
+            state,
+            model,
+            &self.progress.orders.near,
+            &mut self.progress.random,
+        );
         // A better order may make up for what the tasks cost, and only in plain models it is quickly found.
         let may_recover = state.plain && state.touches_long_route();
         let limit = if may_recover { f64::INFINITY } else { limit };
-        let holds = recreate(state, model, &mut self.orders, limit, &mut self.random) && {
-            self.reorder.changes(state, model, &self.orders.near);
+        let holds = recreate(
+            state,
+            model,
+            &mut self.progress.orders,
+            limit,
+            &mut self.progress.random,
+        ) && {
+            self.progress
+                .reorder
+                .changes(state, model, &self.progress.orders.near);
             state.holds(model)
         };
         if !holds {
@@ -406,17 +434,17 @@ impl<'a> Search<'a> {
 
     /// Returns the number of rounds so far.
     pub const fn rounds(&self) -> u64 {
-        self.rounds
+        self.progress.rounds
     }
 
     /// Returns the best plan found so far.
     pub fn best(&self) -> Solution {
-        let routes = self.best.routes.iter();
+        let routes = self.progress.best.routes.iter();
         Solution {
             routes: routes.map(|stops| visits(self.model, stops)).collect(),
-            absent: self.best.absent.clone(),
-            charges: self.best.charges.clone(),
-            cost: self.best.cost,
+            absent: self.progress.best.absent.clone(),
+            charges: self.progress.best.charges.clone(),
+            cost: self.progress.best.cost,
         }
     }
 }

@@ -63,7 +63,7 @@ impl<'a> Partwise<'a> {
         let state = if model.links.is_empty() && !model.has_chargers() {
             State::new(model)
         } else {
-            Search::new(model, seed).state
+            Search::new(model, seed).progress.state
         };
         Partwise {
             model,

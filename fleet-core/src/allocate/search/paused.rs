@@ -1,77 +1,40 @@
 //! A run of a search that can wait between its rounds, because it does not borrow its model.
 
-use super::insert::Orders;
-use super::lenience::Lenience;
-use super::reorder::Reorder;
-use super::state::State;
-use super::{Best, Model, Run, Search, Solution};
-use crate::random::Random;
+use super::{Model, Progress, Run, Search, Solution};
 
 /// A [`Search`] in the middle of [`Search::run`]. Each method must get the model of that search.
 #[derive(Clone)]
 pub(crate) struct Paused {
     run: Run,
-    state: State,
-    orders: Orders,
-    reorder: Reorder,
-    random: Random,
-    current: f64,
-    best: Best,
-    rounds: u64,
-    heat: (f64, f64),
-    lenience: Option<Lenience>,
+    progress: Progress,
 }
 
 impl Paused {
     /// Begins a run.
     pub(crate) fn begin(mut search: Search<'_>) -> Self {
-        let run = search.begin_run();
-        Paused::of(search, run)
+        Paused {
+            run: search.begin_run(),
+            progress: search.progress,
+        }
     }
 
     pub(crate) const fn rounds(&self) -> u64 {
-        self.rounds
+        self.progress.rounds
     }
 
     /// Takes a few rounds, when this `part` of the budget is spent.
     pub(crate) fn go_on(self, model: &Model, part: f64) -> Self {
-        let (mut search, mut run) = self.with(model);
+        let Paused { mut run, progress } = self;
+        let mut search = Search { model, progress };
         search.go_on(&mut run, part);
-        Paused::of(search, run)
-    }
-
-    pub(crate) fn into_best(self, model: &Model) -> Solution {
-        self.with(model).0.best()
-    }
-
-    fn of(search: Search<'_>, run: Run) -> Self {
         Paused {
             run,
-            state: search.state,
-            orders: search.orders,
-            reorder: search.reorder,
-            random: search.random,
-            current: search.current,
-            best: search.best,
-            rounds: search.rounds,
-            heat: search.heat,
-            lenience: search.lenience,
+            progress: search.progress,
         }
     }
 
-    fn with(self, model: &Model) -> (Search<'_>, Run) {
-        let search = Search {
-            model,
-            state: self.state,
-            orders: self.orders,
-            reorder: self.reorder,
-            random: self.random,
-            current: self.current,
-            best: self.best,
-            rounds: self.rounds,
-            heat: self.heat,
-            lenience: self.lenience,
-        };
-        (search, self.run)
+    pub(crate) fn into_best(self, model: &Model) -> Solution {
+        let progress = self.progress;
+        Search { model, progress }.best()
     }
 }

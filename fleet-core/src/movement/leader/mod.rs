@@ -40,7 +40,7 @@ use core::time::Duration;
 use self::dispatcher::Dispatcher;
 use self::intruders::{Bodies, Intruders};
 use self::planning::Planning;
-use self::preparation::Prepared;
+use self::preparation::{Prepared, Zoning};
 pub(crate) use self::queues::{Added, Queues};
 use self::robots::{Hindrance, Robots, Tracked};
 pub(crate) use self::roster::{Roster, Stay};
@@ -59,7 +59,7 @@ use super::rules::Rules;
 use super::table::{Base, Log, Position, Step, Table};
 use super::view::{FloorView, Holder};
 use super::zones::Zones;
-use crate::computation::{Lendable, Running, Stepwise, at_once};
+use crate::computation::{Lendable, at_once};
 use crate::condition::{Blockage, Condition};
 use crate::config::Config;
 use crate::context::Context;
@@ -95,10 +95,7 @@ pub(crate) struct Leader {
     rules: Rules,
     /// The stations and the parking places beside those of the rules.
     places: [Vec<Point>; 2],
-    /// The resources, and whether the dispatcher's zones were made from others.
-    resources: Vec<Resource>,
-    is_outdated: bool,
-    next_zones: Running<Stepwise<Result<Prepared, Invalid>>>,
+    zoning: Zoning,
     dispatcher: Dispatcher,
     surveyor: Surveyor,
     state: State,
@@ -144,9 +141,7 @@ impl Leader {
     pub(crate) fn new(rules: Rules, resources: &[Resource]) -> Result<Self, Invalid> {
         Ok(Leader {
             dispatcher: Dispatcher::new(at_once(Prepared::new((rules.clone(), resources.to_vec())))?),
-            resources: resources.to_vec(),
-            is_outdated: false,
-            next_zones: Running::Idle,
+            zoning: Zoning::new(resources),
             work: Duration::ZERO,
             surveyor: Surveyor::default(),
             rules,
@@ -163,9 +158,7 @@ impl Leader {
 
     /// Plans and grants with these `resources` as soon as their zones are prepared. What is granted stays.
     pub(crate) fn set_resources(&mut self, resources: &[Resource]) {
-        if self.resources != resources {
-            (self.resources, self.is_outdated, self.next_zones) = (resources.to_vec(), true, Running::Idle);
-        }
+        self.zoning.set_resources(resources);
     }
 
     /// Has these stations and parking places beside those of the rules from now on.
@@ -177,20 +170,11 @@ impl Leader {
 
     /// Does the slices that are due. If each frame paid for one, the frames would pile up.
     pub(crate) fn handle_timeout(&mut self, cx: &mut Context<'_>) {
-        self.prepare_zones(cx);
+        if let Some(prepared) = self.zoning.poll(cx) {
+            self.plan_on(prepared);
+        }
         if self.dispatcher.handle_timeout(cx) {
             self.state.next_plan = cx.now.time;
-        }
-    }
-
-    fn prepare_zones(&mut self, cx: &mut Context<'_>) {
-        let done = self.next_zones.poll(cx.now.time, &mut cx.travel);
-        if let Some(result) = done.and_then(|preparation| preparation.into_result()) {
-            self.is_outdated = false;
-            // The witness that took the change has checked it. At worst, leases alone keep robots apart in a new resource.
-            if let Ok(prepared) = result {
-                self.plan_on(prepared);
-            }
         }
     }
 
@@ -205,8 +189,7 @@ impl Leader {
     }
 
     pub(crate) fn computations(&mut self) -> impl Iterator<Item = &mut dyn Lendable> {
-        let zones: &mut dyn Lendable = &mut self.next_zones;
-        iter::once(zones).chain(self.dispatcher.computations())
+        iter::once(self.zoning.computation()).chain(self.dispatcher.computations())
     }
 
     /// About how long a usual core needs for the work since the last call. Call this after each survey.
@@ -224,7 +207,7 @@ impl Leader {
                 state.intruders.next_timeout(),
             ]
         });
-        let slices = [self.next_zones.due(), self.dispatcher.next_timeout()];
+        let slices = [self.zoning.next_timeout(), self.dispatcher.next_timeout()];
         planning.chain(slices).flatten().min()
     }
 
@@ -303,10 +286,8 @@ impl Leader {
         store: &mut Store,
         cx: &mut Context<'_>,
     ) {
-        if self.is_outdated && self.next_zones.is_idle() {
-            let preparation = Stepwise::new((self.rules.clone(), self.resources.clone()), Prepared::new);
-            self.next_zones = Running::now(preparation, cx.now.time);
-            self.prepare_zones(cx);
+        if let Some(prepared) = self.zoning.begin(&self.rules, cx) {
+            self.plan_on(prepared);
         }
         let (state, rules, now) = (&mut self.state, &self.rules, cx.now.time);
         if me.is_none() && state.term.is_none() {

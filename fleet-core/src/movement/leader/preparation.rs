@@ -7,7 +7,8 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::layout::Layout;
-use crate::computation::Slicer;
+use crate::computation::{Lendable, Running, Slicer, Stepwise};
+use crate::context::Context;
 use crate::invalid::Invalid;
 use crate::movement::kinds::{Build, Kinds};
 use crate::movement::planner::{Planner, PlannerSettings};
@@ -15,6 +16,7 @@ use crate::movement::rules::{Defect, Rules};
 use crate::movement::zones::Zones;
 use crate::resource::Resource;
 use crate::sorted::SortedSet;
+use crate::time::Time;
 
 #[derive(Clone, Debug)]
 pub(super) struct Prepared {
@@ -59,5 +61,57 @@ impl Prepared {
         self.kinds.zones.add_stations(&mut rules);
         self.kinds = Arc::new(self.kinds.with_rules(rules));
         self
+    }
+}
+
+/// Prepares the roadmap anew whenever the resources change.
+#[derive(Clone, Debug)]
+pub(super) struct Zoning {
+    resources: Vec<Resource>,
+    /// Whether the leader's zones were made from other resources.
+    is_outdated: bool,
+    running: Running<Stepwise<Result<Prepared, Invalid>>>,
+}
+
+impl Zoning {
+    /// The roadmap is prepared for these `resources`.
+    pub(super) fn new(resources: &[Resource]) -> Self {
+        Zoning {
+            resources: resources.to_vec(),
+            is_outdated: false,
+            running: Running::Idle,
+        }
+    }
+
+    pub(super) fn set_resources(&mut self, resources: &[Resource]) {
+        if self.resources != resources {
+            (self.resources, self.is_outdated, self.running) = (resources.to_vec(), true, Running::Idle);
+        }
+    }
+
+    /// Begins a preparation if one is needed. Returns its result if that takes only one slice.
+    pub(super) fn begin(&mut self, rules: &Rules, cx: &mut Context<'_>) -> Option<Prepared> {
+        if !self.is_outdated || !self.running.is_idle() {
+            return None;
+        }
+        let preparation = Stepwise::new((rules.clone(), self.resources.clone()), Prepared::new);
+        self.running = Running::now(preparation, cx.now.time);
+        self.poll(cx)
+    }
+
+    /// Does the next slice if that is due, and returns the result after the last one.
+    pub(super) fn poll(&mut self, cx: &mut Context<'_>) -> Option<Prepared> {
+        let result = self.running.poll(cx.now.time, &mut cx.travel)?.into_result()?;
+        self.is_outdated = false;
+        // The witness that took the change has checked it. At worst, leases alone keep robots apart in a new resource.
+        result.ok()
+    }
+
+    pub(super) const fn next_timeout(&self) -> Option<Time> {
+        self.running.due()
+    }
+
+    pub(super) fn computation(&mut self) -> &mut dyn Lendable {
+        &mut self.running
     }
 }
