@@ -1,6 +1,7 @@
 //! A pilot moves its body only when that is safe.
 
 mod blocked;
+mod closures;
 mod falls;
 mod misses;
 mod new_plans;

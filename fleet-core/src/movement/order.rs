@@ -4,7 +4,7 @@ use alloc::string::String;
 
 use serde::{Deserialize, Serialize};
 
-use super::roadmap::{Floor, Line, Roadmap, reaches};
+use super::roadmap::{Floor, Line, Roadmap, distance_to, reaches};
 use crate::ids::RobotId;
 use crate::invalid::Invalid;
 use crate::place::{Place, Point};
@@ -12,6 +12,9 @@ use crate::resource::{Region, check_name};
 
 /// The most areas that are closed at once.
 pub(super) const MAX_CLOSURES: usize = 64;
+
+/// A robot comes nearer to a closure only by more than this many metres. Rounding errors must not bar a way along its edge.
+const NEARER: f64 = 1e-6;
 
 /// An order for [`Node::order_floor`](crate::Node::order_floor).
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
@@ -29,7 +32,10 @@ pub enum FloorOrder {
     Open(String),
 }
 
-/// A rectangle that people have closed. Robots drive out what was granted before, and those inside may leave.
+/// A rectangle that people have closed.
+///
+/// The leader stops each robot that holds a way into it. A robot that touches the area comes no nearer, and one whose centre
+/// is inside may leave.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Closure {
@@ -83,13 +89,23 @@ impl Closure {
 
     /// Whether `lane` would bring a disc of `radius` into the area.
     pub(super) fn bars(&self, roadmap: &Roadmap, lane: u32, radius: f64) -> bool {
-        let touches = |floor| roadmap.lines(floor).any(|line| self.is_touched(line, radius));
-        touches(Floor::Lane(lane)) && !touches(Floor::Vertex(roadmap.lane(lane).from))
+        self.bars_way(roadmap.lines(Floor::Lane(lane)), radius)
     }
 
     /// The same for a straight `line`.
     pub(super) fn bars_line(&self, line: Line, radius: f64) -> bool {
-        self.is_touched(line, radius) && !self.is_touched([line[0]; 2], radius)
+        self.bars_way([line], radius)
+    }
+
+    /// The same for `lines` that follow each other. A disc that touches the area from the start may only not come nearer.
+    pub(super) fn bars_way(&self, lines: impl IntoIterator<Item = Line>, radius: f64) -> bool {
+        let mut start = None;
+        lines.into_iter().any(|line| {
+            let start = *start.get_or_insert([line[0]; 2]);
+            let comes_nearer =
+                || distance_to(line, self.region()) < distance_to(start, self.region()) - NEARER;
+            self.is_touched(line, radius) && (!self.is_touched(start, radius) || comes_nearer())
+        })
     }
 
     pub(super) fn region(&self) -> Region {

@@ -8,7 +8,7 @@ use super::distances::ANCHORS;
 use super::grants::{Applicant, Grants, Reason};
 use super::spots::Spots;
 use crate::context::Context;
-use crate::movement::roadmap::{Floor, Line, Roadmap, share_of};
+use crate::movement::roadmap::{Floor, Line, Roadmap, rest_of, share_of};
 use crate::movement::table::{Base, Position, Step};
 use crate::place::Point;
 use crate::sorted::{Sort, SortedMap};
@@ -32,7 +32,7 @@ impl Entrant<'_, '_> {
     /// Whether `line` leads into no closure, and to no spot at which a body could not drive on.
     fn is_passable(&self, line: Line) -> bool {
         let kind = self.who.kind;
-        !self.grants.is_closed(line, kind) && !self.spots.are_on(line, self.grants.kinds.radius(kind))
+        !self.grants.is_closed([line], kind) && !self.spots.are_on(line, self.grants.kinds.radius(kind))
     }
 
     /// Gives a robot on open floor an anchor, so that it goes on from where it is. A robot that is not heard needs none.
@@ -103,9 +103,9 @@ impl Entrant<'_, '_> {
         // Only one direction of a road may be for the robot's kind.
         lanes.order_by_key(|lane| (kinds.mix.is_shut(*lane, who.kind), *lane));
         for lane in lanes {
-            let is_closed = |[_, to]: Line| self.grants.is_closed([here, to], who.kind);
+            let rest = || rest_of(roadmap.lines(Floor::Lane(lane)), here, tolerance);
             if rules.is_under(Floor::Lane(lane), here, tolerance)
-                && !roadmap.lines(Floor::Lane(lane)).any(is_closed)
+                && !self.grants.is_closed(rest(), who.kind)
                 && is_free(self.grants, roadmap.lane(lane).to)
                 && self.grants.put_on(who, self.base, lane)
             {
@@ -125,7 +125,7 @@ impl Entrant<'_, '_> {
                 [here, roadmap.point(vertex)],
                 Step::straight_to(Position::of(vertex, roadmap)),
             );
-            !self.grants.is_closed(line, who.kind)
+            !self.grants.is_closed([line], who.kind)
                 && is_free(self.grants, vertex)
                 && self.grants.allows(who, self.base, (here, &step), Reason::Parting)
                 && (rules.walls.is_open(line, kinds.radius(who.kind)) || is_in_sight(line, roadmap, cx))
@@ -140,9 +140,7 @@ impl Entrant<'_, '_> {
             let step = Step::along(lane, roadmap);
             !step.by_lift
                 && roadmap.is_connected(roadmap.lane(lane).to)
-                && !roadmap
-                    .lines(Floor::Lane(lane))
-                    .any(|line| self.grants.is_closed(line, who.kind))
+                && !self.grants.is_closed(roadmap.lines(Floor::Lane(lane)), who.kind)
                 && !self.grants.is_taken(who, step.end)
                 && self.grants.grant(who, self.base, step, Reason::Parting)
         })
@@ -173,6 +171,7 @@ impl Entrant<'_, '_> {
                 let (to, step) = (roadmap.lane(lane).to, Step::along(lane, roadmap));
                 if to != start
                     && !before.contains_key(&to)
+                    && !self.grants.is_closed(roadmap.lines(Floor::Lane(lane)), who.kind)
                     && self
                         .grants
                         .allows(who, self.base, (roadmap.point(vertex), &step), Reason::Leaving)

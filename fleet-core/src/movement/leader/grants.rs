@@ -143,12 +143,14 @@ impl<'a> Grants<'a> {
         })
     }
 
-    /// Whether `line` would bring a robot of this `kind` into an area that people have closed.
-    pub(super) fn is_closed(&self, line: Line, kind: u8) -> bool {
-        let radius = self.kinds.radius(kind);
-        self.closures
-            .iter()
-            .any(|closure| closure.bars_line(line, radius))
+    /// Whether these `lines` would bring a robot of this `kind` into an area that people have closed.
+    pub(super) fn is_closed(&self, lines: impl IntoIterator<Item = Line>, kind: u8) -> bool {
+        if self.closures.is_empty() {
+            return false;
+        }
+        let (lines, radius) = (Vec::from_iter(lines), self.kinds.radius(kind));
+        let mut closures = self.closures.iter();
+        closures.any(|closure| closure.bars_way(lines.iter().copied(), radius))
     }
 
     /// Whether the robot with this `base` may drive `step`, setting out `from` a point.

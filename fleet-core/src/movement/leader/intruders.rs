@@ -1,4 +1,4 @@
-//! Bodies that are where they were not granted to be, and the robots that must stop for them.
+//! The robots that must stop on their granted floor: for a body that is where it was not granted to be, or for a closure.
 //!
 //! Such a robot gets an answer without steps. It halts its body, and keeps its floor until it claims its place anew.
 
@@ -9,10 +9,12 @@ use super::squares::{Capsule, Squares, Use};
 use super::term::Term;
 use crate::context::Context;
 use crate::ids::RobotId;
+use crate::movement::footprint::Size;
 use crate::movement::message::Report;
-use crate::movement::roadmap::{Line, is_on, share_of};
+use crate::movement::roadmap::{Line, is_on, rest_of, share_of};
 use crate::movement::rules::Rules;
 use crate::movement::table::{Base, Table};
+use crate::place::Point;
 use crate::planted::{self, Bug};
 use crate::time::Time;
 
@@ -21,7 +23,7 @@ const REPEAT: Duration = Duration::from_millis(100);
 
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Intruders {
-    /// Whether a body has turned up somewhere since the last step.
+    /// Whether a body or a closure has turned up somewhere since the last step.
     has_news: bool,
     next: Option<Time>,
 }
@@ -35,7 +37,7 @@ impl Intruders {
         self.has_news = true;
     }
 
-    /// Tells each robot to stop whose way a body touches, until it has given that way up.
+    /// Tells each robot to stop whose way a body touches or leads into a closure, until it has given that way up.
     pub(super) fn step(&mut self, term: &Term, robots: &mut Robots, rules: &Rules, cx: &mut Context<'_>) {
         let now = cx.now.time;
         // A body that drives off again is no news.
@@ -45,11 +47,17 @@ impl Intruders {
         }
         let bodies = Bodies::of(&term.draft, rules);
         for (robot, tracked) in &mut *robots {
-            tracked.must_stop = term
-                .draft
-                .bases
-                .get(robot)
-                .is_some_and(|base| bodies.touch(*robot, base));
+            let claim = tracked.report.and_then(|report| report.claim);
+            let claim = claim.filter(|claim| claim.id == term.draft.claim_of(*robot));
+            tracked.must_stop = term.draft.bases.get(robot).is_some_and(|base| {
+                bodies.touch(*robot, base)
+                    || enters_a_closure(
+                        base,
+                        claim.map(|claim| (claim.at, tracked.size())),
+                        &term.draft,
+                        rules,
+                    )
+            });
         }
         self.next = None;
         for (robot, tracked) in robots.iter().filter(|(_, tracked)| tracked.must_stop) {
@@ -62,6 +70,30 @@ impl Intruders {
             }
         }
     }
+}
+
+/// Whether the steps of `base` lead into a closure. If the first one is the rest of a lane, it begins where the robot has
+/// `claimed` to stand.
+pub(super) fn enters_a_closure(
+    base: &Base,
+    claimed: Option<(Point, Size)>,
+    table: &Table,
+    rules: &Rules,
+) -> bool {
+    let starts = base
+        .start
+        .into_iter()
+        .chain(base.steps.iter().map(|step| step.end));
+    let mut claimed = claimed.filter(|_| base.first == 0);
+    !table.head.closures.is_empty()
+        && starts.zip(&base.steps).any(|(from, step)| {
+            let lines = match claimed.take() {
+                Some((here, size)) => rest_of(step.lines(from.point), here, rules.tolerance_for(size)),
+                None => step.lines(from.point).collect(),
+            };
+            let mut closures = table.head.closures.iter();
+            closures.any(|closure| closure.bars_way(lines.iter().copied(), base.radius()))
+        })
 }
 
 /// Where the bodies have claimed to stand, and where they were sighted.

@@ -410,6 +410,7 @@ impl Leader {
                     return Err(FloorError::TooManyClosures);
                 }
                 table.head.closures.push(closure);
+                intruders.note_news();
             }
             FloorOrder::Open(name) => {
                 let is_known = |table: &Table| table.head.closures.iter().any(|closure| closure.name == name);
@@ -550,8 +551,10 @@ impl State {
                     .turn_back(base, claim.at, goal, &dispatcher.router.obstacles.closed(), rules);
             }
             // The rest of its lane may be what it has stopped for.
+            let (table, base) = (&term.draft, &term.draft.bases[&robot]);
             let is_barred = !base.steps.is_empty()
-                && Bodies::of(&term.draft, rules).touch(robot, &term.draft.bases[&robot]);
+                && (Bodies::of(table, rules).touch(robot, base)
+                    || intruders::enters_a_closure(base, Some((claim.at, size)), table, rules));
             if let Some(base) = term.draft.bases.get_mut(&robot).filter(|_| is_barred) {
                 (base.start, base.first, base.steps) = (Some(Position::beside(claim.at)), 0, Vec::new());
             }

@@ -15,7 +15,7 @@ pub use builder::RoadmapBuilder;
 pub use capacity::{Capacity, Flaw};
 use lists::Lists;
 use parts::{PASS, Role};
-pub(super) use sweep::{Line, distance, distance_to, share_of};
+pub(super) use sweep::{Line, distance, distance_to, rest_of, share_of};
 pub(crate) use sweep::{along, discs_overlap, is_on, nearest_on, reaches};
 
 use crate::computation::{Slicer, at_once};

@@ -81,6 +81,20 @@ pub(crate) fn is_on(point: Point, line: Line, metres: f64) -> bool {
     square_to(point, line) <= metres * metres
 }
 
+/// What is left of `lines` for a robot that stands `here`, within `tolerance` of one of them. All of them if it is on none.
+pub(in crate::movement) fn rest_of(
+    lines: impl Iterator<Item = Line>,
+    here: Point,
+    tolerance: f64,
+) -> Vec<Line> {
+    let mut rest = Vec::from_iter(lines);
+    if let Some(passed) = rest.iter().position(|line| is_on(here, *line, tolerance)) {
+        rest.drain(..passed);
+        rest[0][0] = here;
+    }
+    rest
+}
+
 /// Whether discs of `radius` on two lines can overlap.
 pub(crate) fn discs_overlap(a: Line, b: Line, radius: f64) -> bool {
     are_near(a, b, 2.0 * radius - TOUCH)
