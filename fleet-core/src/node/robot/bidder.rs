@@ -34,6 +34,8 @@ pub(super) struct Bidder {
     pricing: Running<Batch>,
     /// Whether the robot has answered an award since that batch began.
     is_outdated: bool,
+    /// The last lot of that batch. The next one goes on behind it, so that lots which are priced again keep no others waiting.
+    last: Option<(NodeId, u32)>,
 }
 
 /// Lots that are priced away from the robot, with a copy of its [`Situation`].
@@ -104,7 +106,7 @@ impl Bidder {
             }
         }
         if self.pricing.is_idle() {
-            let bids = self.answer_now(self.next_round(from, cx.config), work, service, cx);
+            let bids = self.answer_now(self.round_from((from, 0), cx.config), work, service, cx);
             send_bids(from, bids, cx);
             self.price_the_rest(work, service, cx);
         }
@@ -128,8 +130,8 @@ impl Bidder {
         self.price_the_rest(work, service, cx);
     }
 
-    fn next_round(&self, to: NodeId, config: &Config) -> Round {
-        let lots = self.unanswered.range((to, 0)..=(to, u32::MAX));
+    fn round_from(&self, (to, first): (NodeId, u32), config: &Config) -> Round {
+        let lots = self.unanswered.range((to, first)..=(to, u32::MAX));
         Round::new(to, lots.map(|(_, number)| *number).take(config.limits.batch))
     }
 
@@ -139,11 +141,14 @@ impl Bidder {
             return;
         }
         self.unanswered.retain(|lot| self.offers.has(*lot));
-        let Some((to, _)) = self.unanswered.first().copied() else {
+        let last = self.last.take();
+        let behind = self.unanswered.iter().find(|lot| Some(**lot) > last);
+        let Some(&first) = behind.or(self.unanswered.first()) else {
             return;
         };
         work.replan(cx);
-        let round = self.next_round(to, cx.config);
+        let round = self.round_from(first, cx.config);
+        self.last = round.last();
         let batch = Batch {
             offers: self.offers.needed_for(&round),
             round,

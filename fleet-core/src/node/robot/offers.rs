@@ -79,6 +79,10 @@ impl Round {
         self.to
     }
 
+    pub(super) fn last(&self) -> Option<Number> {
+        Some((self.to, *self.rest.back()?))
+    }
+
     pub(super) fn take_answers(&mut self) -> Vec<(u32, Answer)> {
         core::mem::take(&mut self.answers)
     }
