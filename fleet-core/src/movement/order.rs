@@ -102,10 +102,14 @@ impl Closure {
         let mut start = None;
         lines.into_iter().any(|line| {
             let start = *start.get_or_insert([line[0]; 2]);
-            let comes_nearer =
-                || distance_to(line, self.region()) < distance_to(start, self.region()) - NEARER;
+            let comes_nearer = || self.is_nearer(line, distance_to(start, self.region()));
             self.is_touched(line, radius) && (!self.is_touched(start, radius) || comes_nearer())
         })
+    }
+
+    /// Whether `line` comes nearer to the area than these `metres`.
+    pub(super) fn is_nearer(&self, line: Line, metres: f64) -> bool {
+        distance_to(line, self.region()) < metres - NEARER
     }
 
     pub(super) fn region(&self) -> Region {

@@ -1,10 +1,10 @@
 //! A robot that can stop before a closed area does not enter it, whatever it was granted before.
 
 use fleet_core::Point;
-use fleet_core::movement::{Closure, FloorOrder};
+use fleet_core::movement::{Closure, FloorOrder, RoadmapBuilder, Rules};
 
-use super::rig::{Cart, Site, task};
-use super::traffic::corridor;
+use super::rig::{Cart, Site, config, task};
+use super::traffic::{corridor, way};
 
 /// Closes the whole width of the corridor between two points.
 fn close(site: &mut Site, [from, to]: [f64; 2]) {
@@ -65,4 +65,26 @@ fn a_robot_goes_on_from_within_a_closure_and_from_just_behind_one() {
         site.halt(0, false);
         site.until("the task is done", |site| site.is_done(1));
     }
+}
+
+#[test]
+fn a_robot_ends_its_ride_in_a_lift_and_then_stops_for_a_closure_behind_it() {
+    let mut roads = RoadmapBuilder::new(0.45).unwrap();
+    let [start, below, above, hall, end] =
+        [0.0, 1.0, 11.0, 13.0, 15.0].map(|x| roads.vertex(Point::new(x, 0.0)).unwrap());
+    for (one, other, metres) in [(start, below, 1.0), (above, hall, 2.0), (hall, end, 2.0)] {
+        roads.road(one, other, &[], metres).unwrap();
+        roads.road(other, one, &[], metres).unwrap();
+    }
+    roads.ride(below, above, 10.0).unwrap();
+    roads.ride(above, below, 10.0).unwrap();
+    let rules = Rules::new(roads.build().unwrap(), 0.15).unwrap().with_robots(1);
+    let mut site = Site::new(config(), [Cart::at(0.0)]);
+    site.chief.node_mut().control_movement(rules).unwrap();
+    site.submit(task(1, &[15.0]));
+    site.until("it rides", |site| site.cart(0).x > 4.0);
+    assert!(way(&site, 0).contains(&13.0));
+    close(&mut site, [12.8, 13.2]);
+    site.until("it has left the lift", |site| site.cart(0).x >= 11.0);
+    assert_waits_before(&mut site, 12.8);
 }

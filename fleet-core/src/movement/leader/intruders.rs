@@ -4,16 +4,16 @@
 
 use core::time::Duration;
 
-use super::robots::Robots;
+use super::robots::{Robots, Tracked};
 use super::squares::{Capsule, Squares, Use};
 use super::term::Term;
 use crate::context::Context;
 use crate::ids::RobotId;
-use crate::movement::footprint::Size;
+use crate::movement::footprint::{Size, metres};
 use crate::movement::message::Report;
 use crate::movement::roadmap::{Line, is_on, rest_of, share_of};
 use crate::movement::rules::Rules;
-use crate::movement::table::{Base, Table};
+use crate::movement::table::{Base, Step, Table};
 use crate::place::Point;
 use crate::planted::{self, Bug};
 use crate::time::Time;
@@ -47,17 +47,9 @@ impl Intruders {
         }
         let bodies = Bodies::of(&term.draft, rules);
         for (robot, tracked) in &mut *robots {
-            let claim = tracked.report.and_then(|report| report.claim);
-            let claim = claim.filter(|claim| claim.id == term.draft.claim_of(*robot));
-            tracked.must_stop = term.draft.bases.get(robot).is_some_and(|base| {
-                bodies.touch(*robot, base)
-                    || enters_a_closure(
-                        base,
-                        claim.map(|claim| (claim.at, tracked.size())),
-                        &term.draft,
-                        rules,
-                    )
-            });
+            let is_barred =
+                |base| bodies.touch(*robot, base) || must_avoid_closure(*robot, tracked, &term.draft, rules);
+            tracked.must_stop = term.draft.bases.get(robot).is_some_and(is_barred);
         }
         self.next = None;
         for (robot, tracked) in robots.iter().filter(|(_, tracked)| tracked.must_stop) {
@@ -72,28 +64,72 @@ impl Intruders {
     }
 }
 
+/// Whether `robot` would drive into a closure, by what it has last reported.
+fn must_avoid_closure(robot: RobotId, tracked: &Tracked, table: &Table, rules: &Rules) -> bool {
+    let Some(base) = table
+        .bases
+        .get(&robot)
+        .filter(|_| !table.head.closures.is_empty())
+    else {
+        return false;
+    };
+    let (size, report) = (tracked.size(), tracked.report);
+    if let Some(claim) = report.and_then(|report| report.claim) {
+        let claimed = (claim.id == table.claim_of(robot)).then_some((claim.at, size));
+        return enters_a_closure(base, claimed, table, rules);
+    }
+    // It has given its way up. A vehicle that cannot stop between two nodes must still be let through to the next one.
+    let rest_of_step = report.and_then(|report| report.sightings[0]).and_then(|here| {
+        let tolerance = rules.tolerance_for(size);
+        let is_under =
+            |(from, step): &(Point, &Step)| step.lines(*from).any(|line| is_on(here, line, tolerance));
+        let (from, step) = steps(base).filter(is_under).last()?;
+        Some((rest_of(step.lines(from), here, tolerance), step))
+    });
+    match rest_of_step {
+        Some((lines, step)) => !step.by_lift && is_closed(&lines, step, base, table),
+        None => enters_a_closure(base, None, table, rules),
+    }
+}
+
 /// Whether the steps of `base` lead into a closure. If the first one is the rest of a lane, it begins where the robot has
 /// `claimed` to stand.
+///
+/// A robot must not be stopped in a lift, so a ride and all that follows count only when the ride is over.
 pub(super) fn enters_a_closure(
     base: &Base,
     claimed: Option<(Point, Size)>,
     table: &Table,
     rules: &Rules,
 ) -> bool {
+    let mut claimed = claimed.filter(|_| base.first == 0);
+    let mut driven = steps(base).take_while(|(_, step)| !step.by_lift);
+    driven.any(|(from, step)| {
+        let lines = match claimed.take() {
+            Some((here, size)) => rest_of(step.lines(from), here, rules.tolerance_for(size)),
+            None => step.lines(from).collect(),
+        };
+        is_closed(&lines, step, base, table)
+    })
+}
+
+/// Each step of `base` with the point at which it begins.
+fn steps(base: &Base) -> impl Iterator<Item = (Point, &Step)> {
     let starts = base
         .start
         .into_iter()
         .chain(base.steps.iter().map(|step| step.end));
-    let mut claimed = claimed.filter(|_| base.first == 0);
-    !table.head.closures.is_empty()
-        && starts.zip(&base.steps).any(|(from, step)| {
-            let lines = match claimed.take() {
-                Some((here, size)) => rest_of(step.lines(from.point), here, rules.tolerance_for(size)),
-                None => step.lines(from.point).collect(),
-            };
-            let mut closures = table.head.closures.iter();
-            closures.any(|closure| closure.bars_way(lines.iter().copied(), base.radius()))
-        })
+    starts.map(|start| start.point).zip(&base.steps)
+}
+
+/// Whether these `lines` of a `step` lead into a closure, or its leeway would let the robot steer into one.
+fn is_closed(lines: &[Line], step: &Step, base: &Base, table: &Table) -> bool {
+    let steers = step.leeway > 0 && !base.is_docked();
+    table.head.closures.iter().any(|closure| {
+        let is_within_leeway = |line: &Line| closure.is_nearer(*line, base.radius() + metres(step.leeway));
+        closure.bars_way(lines.iter().copied(), base.radius())
+            || (steers && lines.iter().any(is_within_leeway))
+    })
 }
 
 /// Where the bodies have claimed to stand, and where they were sighted.

@@ -232,6 +232,10 @@ impl Leader {
         let Some((term, tracked)) = state.term.as_mut().zip(state.robots.get_mut(&robot)) else {
             return;
         };
+        // A robot without a claim may be rolling on towards a closure.
+        if report.claim.is_none() && !term.draft.head.closures.is_empty() {
+            state.intruders.note_news();
+        }
         let vertex = term.draft.bases.get(&robot).and_then(Base::vertex);
         if let Some((taken, free)) = tracked.end_trip(vertex, rules, cx) {
             state.pace.note(taken, free);
@@ -564,10 +568,15 @@ impl State {
                 return;
             };
             let delay = tracked.delay(base, rules, now);
+            let has_ride = base.steps.iter().any(|step| step.by_lift);
             if !base.advance(claim.reached) {
                 return;
             }
             tracked.learn_slack(delay);
+            // A closure behind a lift counts only after the ride.
+            if has_ride && !term.draft.head.closures.is_empty() {
+                self.intruders.note_news();
+            }
         }
         (tracked.set_out, term.has_changes, self.may_grant) = (now, true, true);
         if is_next {

@@ -11,6 +11,7 @@ use super::spots::Spots;
 use crate::context::Context;
 use crate::ids::RobotId;
 use crate::movement::kinds::{Build, Rights};
+use crate::movement::roadmap::rest_of;
 use crate::movement::table::Table;
 use crate::planted::{self, Bug};
 use crate::sorted::SortedSet;
@@ -104,13 +105,15 @@ impl Planning<'_> {
                 self.has_granted = true;
                 // The lane that it was put on may be the one that it could not drive on.
                 if let Some((_, goal)) = tracked.obstruction.filter(|_| here.vertex.is_none()) {
-                    self.spots.turn_back(
-                        base,
-                        here.point,
-                        goal,
-                        &self.dispatcher.router.obstacles.closed(),
-                        &kinds.rules,
-                    );
+                    let (rules, mut turned) = (&kinds.rules, base.clone());
+                    let closed = self.dispatcher.router.obstacles.closed();
+                    self.spots
+                        .turn_back(&mut turned, here.point, goal, &closed, rules);
+                    // The router learns of a new closure only after this.
+                    let rest = rest_of(turned.lines(), here.point, rules.tolerance_for(who.size));
+                    if !grants.is_closed(rest, who.kind) {
+                        *base = turned;
+                    }
                 }
             }
         }

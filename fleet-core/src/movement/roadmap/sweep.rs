@@ -90,7 +90,8 @@ pub(in crate::movement) fn rest_of(
     let mut rest = Vec::from_iter(lines);
     if let Some(passed) = rest.iter().position(|line| is_on(here, *line, tolerance)) {
         rest.drain(..passed);
-        rest[0][0] = here;
+        // The noise of the pose must not turn the line.
+        rest[0][0] = nearest_on(rest[0], here);
     }
     rest
 }
