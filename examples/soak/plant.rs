@@ -13,6 +13,7 @@ pub(crate) fn parse(name: &str) -> Result<Bug, String> {
             .chain(Bug::OF_LOADS)
             .chain(Bug::OF_UPDATES)
             .chain(Bug::OF_MOVEMENT)
+            .chain(Bug::OF_CLOSURES.iter().copied())
             .chain(Bug::OF_WALKERS.iter().copied())
             .chain(Bug::OF_HALLS.iter().copied())
             .chain(Bug::OF_HALTS.iter().copied())

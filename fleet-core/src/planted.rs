@@ -130,6 +130,12 @@ pub enum Bug {
     OldMajority,
     /// A witness tells of tasks and commitments although no majority has answered it for long.
     StaleWitnessTells,
+    /// A robot goes on along the way that it holds, although that leads into a closure.
+    DriveIntoClosure,
+    /// A witness that loses its seat drops the orders that only it has taken.
+    NoHandover,
+    /// A node takes the frames of another fleet for those of its own.
+    NoFleetCheck,
 }
 
 impl Bug {
@@ -189,7 +195,10 @@ impl Bug {
         Bug::NoEscort,
     ];
 
-    /// The known bugs that storms in halls find, beside those.
+    /// The known bugs that break the promise about closures. Storms with traffic control find them.
+    pub const OF_CLOSURES: &[Bug] = &[Bug::DriveIntoClosure];
+
+    /// The known bugs that storms in halls find, beside those of other storms with traffic control.
     pub const OF_HALLS: &[Bug] = &[Bug::ForgetEntry, Bug::OneSize, Bug::FreeLeeway];
 
     /// The known bugs that storms of VDA 5050 vehicles find, beside [`Bug::ActBeforeCommit`].
@@ -207,7 +216,7 @@ impl Bug {
     pub const OF_WALKERS: &[Bug] = &[Bug::BelieveJump, Bug::BelieveRestart, Bug::IgnoreIntruder];
 
     /// The known bugs of a fleet that replaces its witnesses.
-    pub const OF_SUCCESSION: &[Bug] = &[Bug::EditionWithoutVote];
+    pub const OF_SUCCESSION: &[Bug] = &[Bug::EditionWithoutVote, Bug::NoHandover, Bug::NoFleetCheck];
 
     /// The known bugs that storms of updates find.
     pub const OF_UPDATES: [Bug; 5] = [
@@ -255,6 +264,9 @@ impl Bug {
             Bug::NoThreshold => "no-threshold",
             Bug::SilenceIsSuccess => "silence-is-success",
             Bug::WaitForAbsent => "wait-for-absent",
+            Bug::DriveIntoClosure => "drive-into-closure",
+            Bug::NoHandover => "no-handover",
+            Bug::NoFleetCheck => "no-fleet-check",
             Bug::HaltOfKnownRobots => "halt-of-known-robots",
             Bug::LateResume => "late-resume",
             Bug::NoReceipts => "no-receipts",

@@ -35,7 +35,7 @@ pub enum FloorOrder {
 /// A rectangle that people have closed.
 ///
 /// The leader stops each robot that holds a way into it. A robot that touches the area comes no nearer, and one whose centre
-/// is inside may leave.
+/// is inside leaves by the shortest way that is free.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Closure {
@@ -112,12 +112,20 @@ impl Closure {
         distance_to(line, self.region()) < metres - NEARER
     }
 
+    /// The metres from `point` to the nearest edge, if it is inside the area.
+    pub(super) fn depth(&self, point: Point) -> Option<f64> {
+        let [one, other] = self.corners;
+        let within = |value: f64, a: f64, b: f64| (value - a.min(b)).min(a.max(b) - value);
+        let depth = within(point.x(), one.x(), other.x()).min(within(point.y(), one.y(), other.y()));
+        (depth >= 0.0).then_some(depth)
+    }
+
     pub(super) fn region(&self) -> Region {
         Region::between(self.corners[0], self.corners[1])
     }
 
     /// Whether a disc of `radius` on `line` can reach into the area.
-    fn is_touched(&self, line: Line, radius: f64) -> bool {
+    pub(super) fn is_touched(&self, line: Line, radius: f64) -> bool {
         reaches(line, self.region(), radius)
     }
 }

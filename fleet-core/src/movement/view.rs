@@ -1,5 +1,6 @@
 //! The floor, as people see it.
 
+use alloc::string::String;
 use alloc::vec::Vec;
 use core::time::Duration;
 
@@ -42,6 +43,8 @@ pub struct Holder {
     pub room: Vec<f64>,
     /// The places outside that room at which its body may be, each with the metres that are kept free around it.
     pub sightings: Vec<(Point, f64)>,
+    /// The names of the closures that its body is in, or that it may still enter because it holds a way into them.
+    pub closures: Vec<String>,
     /// Whether the leader does not hear the robot. It keeps its floor until it returns, or is removed.
     pub is_silent: bool,
     /// For how long the robot has come no nearer to its goal, and why. Only the leader knows this, and tells it from 3 s

@@ -207,6 +207,11 @@ fn mistakes_of_the_table_send_two_robots_onto_the_same_floor() {
 }
 
 #[test]
+fn a_robot_that_keeps_its_way_drives_into_a_closure() {
+    search(Bug::DriveIntoClosure, "T6", storm);
+}
+
+#[test]
 fn a_ring_of_moves_waits_in_a_circle() {
     search(Bug::RingOfMoves, "T2", storm);
 }

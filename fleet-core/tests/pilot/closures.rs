@@ -56,8 +56,8 @@ fn a_driving_robot_stops_for_a_closure_on_the_floor_that_it_holds() {
 }
 
 #[test]
-fn a_robot_goes_on_from_within_a_closure_and_from_just_behind_one() {
-    for [from, to] in [[5.0, 6.2], [5.1, 5.3]] {
+fn a_robot_goes_on_from_near_the_end_of_a_closure_and_from_just_behind_one() {
+    for [from, to] in [[3.0, 6.2], [5.1, 5.3]] {
         let mut site = driving_past(5.45);
         site.halt(0, true);
         site.wait(3);
@@ -65,6 +65,34 @@ fn a_robot_goes_on_from_within_a_closure_and_from_just_behind_one() {
         site.halt(0, false);
         site.until("the task is done", |site| site.is_done(1));
     }
+}
+
+#[test]
+fn a_robot_near_the_beginning_of_a_closure_backs_out_of_it() {
+    for is_halted in [true, false] {
+        let mut site = driving_past(5.45);
+        if is_halted {
+            site.halt(0, true);
+            site.wait(3);
+        }
+        close(&mut site, [5.2, 12.0]);
+        site.wait(1);
+        site.halt(0, false);
+        site.until("it is outside", |site| {
+            assert!(site.cart(0).x < 6.0, "halted: {is_halted}");
+            site.cart(0).x < 4.7
+        });
+        assert_waits_before(&mut site, 4.7);
+    }
+}
+
+#[test]
+fn an_idle_robot_leaves_a_closure_by_the_shorter_way() {
+    let mut site = corridor([Cart::at(10.0)], 1);
+    site.wait(5);
+    close(&mut site, [2.0, 13.0]);
+    site.wait(20);
+    assert_eq!(site.cart(0).x, 14.0);
 }
 
 #[test]

@@ -1,10 +1,13 @@
 //! Brings robots to where the planner can take them over: onto the roadmap, away from robots that stand too near, and out of a
-//! zone that others are in too.
+//! closure or of a zone that others are in too.
 
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 
+use ordered_float::OrderedFloat;
+
 use super::distances::ANCHORS;
+use super::exits;
 use super::grants::{Applicant, Grants, Reason};
 use super::spots::Spots;
 use crate::context::Context;
@@ -78,6 +81,7 @@ impl Entrant<'_, '_> {
         };
         let vertex = start.on_vertex(&kinds.rules.roadmap);
         let has_moved = match vertex {
+            _ if self.leave_closure(start, cx) => true,
             Some(vertex) if self.grants.shares_a_zone(self.who.robot, start.point) => self.leave_zone(vertex),
             None if self.grants.shares_a_zone(self.who.robot, start.point) => self.enter(start.point, cx),
             _ if start.vertex.is_some() && !self.grants.is_taken(self.who, start) => false,
@@ -93,6 +97,38 @@ impl Entrant<'_, '_> {
         has_moved
     }
 
+    /// Grants a robot whose centre is in a closure the shortest way out that is free. Returns whether it has got any step.
+    fn leave_closure(&mut self, start: Position, cx: &mut Context<'_>) -> bool {
+        let roadmap = &self.grants.kinds.rules.roadmap;
+        let is_outside = exits::depth(self.grants, start.point).is_none();
+        if is_outside || (start.on_vertex(roadmap).is_none() && !self.enter(start.point, cx)) {
+            return false;
+        }
+        let way = self
+            .base
+            .end()
+            .and_then(|vertex| exits::way_out(self.grants, self.who, self.base, vertex));
+        for lane in way.into_iter().flat_map(|(_, lanes)| lanes) {
+            if !self
+                .grants
+                .grant(self.who, self.base, Step::along(lane, roadmap), Reason::Parting)
+            {
+                break;
+            }
+        }
+        !self.base.steps.is_empty()
+    }
+
+    /// The length of the way out of the closures that leads over `vertex`, for a robot that stands `here` in one. Zero for any other robot.
+    fn detour(&self, here: Point, vertex: u32) -> OrderedFloat<f64> {
+        let metres = |_| {
+            let way = exits::way_out(self.grants, self.who, self.base, vertex);
+            let first = here.distance(self.grants.kinds.rules.roadmap.point(vertex));
+            way.map_or(f64::INFINITY, |(metres, _)| first + metres)
+        };
+        OrderedFloat(exits::depth(self.grants, here).map_or(0.0, metres))
+    }
+
     /// A robot on a lane drives to its end. Any other drives straight to a vertex.
     fn enter(&mut self, here: Point, cx: &mut Context<'_>) -> bool {
         let (who, kinds) = (self.who, self.grants.kinds);
@@ -101,7 +137,13 @@ impl Entrant<'_, '_> {
         let tolerance = rules.tolerance_for(who.size);
         let mut lanes = rules.lanes_around([here; 2], tolerance);
         // Only one direction of a road may be for the robot's kind.
-        lanes.order_by_key(|lane| (kinds.mix.is_shut(*lane, who.kind), *lane));
+        lanes.order_by_key(|lane| {
+            (
+                kinds.mix.is_shut(*lane, who.kind),
+                self.detour(here, roadmap.lane(*lane).to),
+                *lane,
+            )
+        });
         for lane in lanes {
             let rest = || rest_of(roadmap.lines(Floor::Lane(lane)), here, tolerance);
             if rules.is_under(Floor::Lane(lane), here, tolerance)
@@ -120,6 +162,8 @@ impl Entrant<'_, '_> {
                 (!self.is_passable(line), share_of([here, goal], line[1]) < 0.0)
             });
         }
+        let detours = SortedMap::from_iter(near.iter().map(|vertex| (*vertex, self.detour(here, *vertex))));
+        near.order_by_key(|vertex| detours[vertex]);
         near.into_iter().any(|vertex| {
             let (line, step) = (
                 [here, roadmap.point(vertex)],

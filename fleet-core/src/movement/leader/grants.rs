@@ -39,7 +39,7 @@ pub(super) struct Applicant {
 /// The floor during one round of grants.
 pub(super) struct Grants<'a> {
     pub(super) kinds: &'a Kinds,
-    closures: Vec<Closure>,
+    pub(super) closures: Vec<Closure>,
     squares: Squares,
     /// The robots that state a pose error.
     sizes: SortedMap<RobotId, Size>,

@@ -2,6 +2,7 @@
 //!
 //! Such a robot gets an answer without steps. It halts its body, and keeps its floor until it claims its place anew.
 
+use alloc::vec::Vec;
 use core::time::Duration;
 
 use super::robots::{Robots, Tracked};
@@ -10,12 +11,14 @@ use super::term::Term;
 use crate::context::Context;
 use crate::ids::RobotId;
 use crate::movement::footprint::{Size, metres};
-use crate::movement::message::Report;
+use crate::movement::message::{ClaimId, Report};
+use crate::movement::order::Closure;
 use crate::movement::roadmap::{Line, is_on, rest_of, share_of};
 use crate::movement::rules::Rules;
 use crate::movement::table::{Base, Step, Table};
 use crate::place::Point;
 use crate::planted::{self, Bug};
+use crate::sorted::SortedMap;
 use crate::time::Time;
 
 /// How often the leader repeats an order to stop.
@@ -26,6 +29,10 @@ pub(super) struct Intruders {
     /// Whether a body or a closure has turned up somewhere since the last step.
     has_news: bool,
     next: Option<Time>,
+    /// The closures of the last step.
+    closures: Vec<Closure>,
+    /// The claims under which robots had a way through a new closure. They stop, so that they can take the shortest way out.
+    caught: SortedMap<RobotId, ClaimId>,
 }
 
 impl Intruders {
@@ -45,10 +52,18 @@ impl Intruders {
         if !(core::mem::take(&mut self.has_news) || is_due) {
             return;
         }
+        self.catch_robots(&term.draft);
         let bodies = Bodies::of(&term.draft, rules);
         for (robot, tracked) in &mut *robots {
-            let is_barred =
-                |base| bodies.touch(*robot, base) || must_avoid_closure(*robot, tracked, &term.draft, rules);
+            let is_caught = self
+                .caught
+                .get(robot)
+                .is_some_and(|claim| tracked.may_use(*claim));
+            let is_barred = |base| {
+                is_caught
+                    || bodies.touch(*robot, base)
+                    || must_avoid_closure(*robot, tracked, &term.draft, rules)
+            };
             tracked.must_stop = term.draft.bases.get(robot).is_some_and(is_barred);
         }
         self.next = None;
@@ -62,15 +77,35 @@ impl Intruders {
             }
         }
     }
+
+    fn catch_robots(&mut self, table: &Table) {
+        let closures = table.head.closures.iter();
+        let new = Vec::from_iter(closures.filter(|it| !self.closures.contains(it)).cloned());
+        self.closures.clone_from(&table.head.closures);
+        for (robot, base) in table.holders() {
+            let touches = |line| new.iter().any(|closure| closure.is_nearer(line, base.radius()));
+            if !is_bound(base) && base.drives().any(|(from, step)| step.lines(from).any(touches)) {
+                self.caught.insert(robot, table.claim_of(robot));
+            }
+        }
+        self.caught
+            .retain(|robot, claim| *claim == table.claim_of(*robot) && !self.closures.is_empty());
+    }
+}
+
+/// Whether a robot with this `base` is inside one of the `closures` at `point`, and can be stopped there.
+pub(super) fn is_inside(base: &Base, point: Point, closures: &[Closure]) -> bool {
+    !is_bound(base) && closures.iter().any(|closure| closure.depth(point).is_some())
+}
+
+/// Whether the robot must keep to its way, because that leads through a dock or a lift.
+fn is_bound(base: &Base) -> bool {
+    base.is_docked() || base.steps.iter().any(|step| step.by_lift)
 }
 
 /// Whether `robot` would drive into a closure, by what it has last reported.
 fn must_avoid_closure(robot: RobotId, tracked: &Tracked, table: &Table, rules: &Rules) -> bool {
-    let Some(base) = table
-        .bases
-        .get(&robot)
-        .filter(|_| !table.head.closures.is_empty())
-    else {
+    let (Some(base), false) = (table.bases.get(&robot), table.head.closures.is_empty()) else {
         return false;
     };
     let (size, report) = (tracked.size(), tracked.report);
@@ -83,7 +118,7 @@ fn must_avoid_closure(robot: RobotId, tracked: &Tracked, table: &Table, rules: &
         let tolerance = rules.tolerance_for(size);
         let is_under =
             |(from, step): &(Point, &Step)| step.lines(*from).any(|line| is_on(here, line, tolerance));
-        let (from, step) = steps(base).filter(is_under).last()?;
+        let (from, step) = base.drives().filter(is_under).last()?;
         Some((rest_of(step.lines(from), here, tolerance), step))
     });
     match rest_of_step {
@@ -102,8 +137,8 @@ pub(super) fn enters_a_closure(
     table: &Table,
     rules: &Rules,
 ) -> bool {
-    let mut claimed = claimed.filter(|_| base.first == 0);
-    let mut driven = steps(base).take_while(|(_, step)| !step.by_lift);
+    let mut claimed = if base.first == 0 { claimed } else { None };
+    let mut driven = base.drives().take_while(|(_, step)| !step.by_lift);
     driven.any(|(from, step)| {
         let lines = match claimed.take() {
             Some((here, size)) => rest_of(step.lines(from), here, rules.tolerance_for(size)),
@@ -113,23 +148,16 @@ pub(super) fn enters_a_closure(
     })
 }
 
-/// Each step of `base` with the point at which it begins.
-fn steps(base: &Base) -> impl Iterator<Item = (Point, &Step)> {
-    let starts = base
-        .start
-        .into_iter()
-        .chain(base.steps.iter().map(|step| step.end));
-    starts.map(|start| start.point).zip(&base.steps)
-}
-
 /// Whether these `lines` of a `step` lead into a closure, or its leeway would let the robot steer into one.
 fn is_closed(lines: &[Line], step: &Step, base: &Base, table: &Table) -> bool {
     let steers = step.leeway > 0 && !base.is_docked();
-    table.head.closures.iter().any(|closure| {
-        let is_within_leeway = |line: &Line| closure.is_nearer(*line, base.radius() + metres(step.leeway));
-        closure.bars_way(lines.iter().copied(), base.radius())
-            || (steers && lines.iter().any(is_within_leeway))
-    })
+    !planted::is(Bug::DriveIntoClosure)
+        && table.head.closures.iter().any(|closure| {
+            let is_within_leeway =
+                |line: &Line| closure.is_nearer(*line, base.radius() + metres(step.leeway));
+            closure.bars_way(lines.iter().copied(), base.radius())
+                || (steers && lines.iter().any(is_within_leeway))
+        })
 }
 
 /// Where the bodies have claimed to stand, and where they were sighted.

@@ -4,6 +4,7 @@ mod booking;
 mod dispatcher;
 mod distances;
 mod entry;
+mod exits;
 mod gait;
 mod gates;
 mod grants;
@@ -475,9 +476,14 @@ impl Leader {
                 .unwrap_or_default();
             let room =
                 |step: &Step| iter::repeat_n(base.radius() + metres(step.leeway), step.bends.len() + 1);
+            let radius = base.radius() - rules.tolerance - 2.0 * metres(size.pose_error);
+            let closures = table.head.closures.iter();
+            let reached =
+                closures.filter(|closure| base.lines().any(|line| closure.is_touched(line, radius)));
             Some(Holder {
                 robot,
-                radius: base.radius() - rules.tolerance - 2.0 * metres(size.pose_error),
+                radius,
+                closures: reached.map(|closure| closure.name.clone()).collect(),
                 room: iter::once(base.radius())
                     .chain(base.steps.iter().flat_map(room))
                     .collect(),
@@ -503,7 +509,7 @@ impl Leader {
             lost: lost
                 .map(|(vertex, span)| (rules.roadmap.point(*vertex), *span))
                 .collect(),
-            closures: table.head.closures,
+            closures: table.head.closures.clone(),
         }
     }
 
@@ -556,8 +562,14 @@ impl State {
             }
             // The rest of its lane may be what it has stopped for.
             let (table, base) = (&term.draft, &term.draft.bases[&robot]);
+            let is_inside = intruders::is_inside(base, claim.at, &table.head.closures);
+            if is_inside {
+                // The way out must be granted before the planned way through the closure is granted again.
+                self.next_plan = now;
+            }
             let is_barred = !base.steps.is_empty()
-                && (Bodies::of(table, rules).touch(robot, base)
+                && (is_inside
+                    || Bodies::of(table, rules).touch(robot, base)
                     || intruders::enters_a_closure(base, Some((claim.at, size)), table, rules));
             if let Some(base) = term.draft.bases.get_mut(&robot).filter(|_| is_barred) {
                 (base.start, base.first, base.steps) = (Some(Position::beside(claim.at)), 0, Vec::new());

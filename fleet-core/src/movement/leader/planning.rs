@@ -4,6 +4,7 @@ use alloc::vec::Vec;
 
 use super::dispatcher::Dispatcher;
 use super::entry::Entrant;
+use super::exits;
 use super::grants::{Applicant, Grants};
 use super::robots::{Robots, Tracked};
 use super::roster::Roster;
@@ -82,7 +83,10 @@ impl Planning<'_> {
             if planted::is(Bug::ExpiringGrants) && now.since(tracked.heard) > cx.config.lease.guard() {
                 base.remove();
             }
-            if !base.steps.is_empty() || self.dispatcher.has_way(*robot) {
+            let is_enclosed = base
+                .start
+                .is_some_and(|start| exits::depth(&grants, start.point).is_some());
+            if !base.steps.is_empty() || (self.dispatcher.has_way(*robot) && !is_enclosed) {
                 continue;
             }
             tracked.set_out = now;

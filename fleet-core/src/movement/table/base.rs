@@ -296,17 +296,23 @@ impl Base {
 
     /// Each line with its step. A robot that stands has its point, without a step.
     fn pieces(&self) -> impl Iterator<Item = (Line, Option<&Step>)> {
-        let starts = self
-            .start
-            .into_iter()
-            .chain(self.steps.iter().map(|step| step.end));
-        let lines = starts.zip(&self.steps);
-        let lines = lines.flat_map(|(from, step)| step.lines(from.point).map(move |line| (line, Some(step))));
+        let lines = self
+            .drives()
+            .flat_map(|(from, step)| step.lines(from).map(move |line| (line, Some(step))));
         let stand = self.start.filter(|_| self.steps.is_empty());
         stand
             .map(|start| ([start.point; 2], None))
             .into_iter()
             .chain(lines)
+    }
+
+    /// Each step with the point at which it begins.
+    pub(in crate::movement) fn drives(&self) -> impl Iterator<Item = (Point, &Step)> {
+        let starts = self
+            .start
+            .into_iter()
+            .chain(self.steps.iter().map(|step| step.end));
+        starts.map(|start| start.point).zip(&self.steps)
     }
 
     pub(in crate::movement) fn lines(&self) -> impl Iterator<Item = Line> {
@@ -351,21 +357,17 @@ impl Base {
 
     /// The base as its robot hears of it.
     pub(in crate::movement) fn told(&self, rules: &Rules) -> Option<Steps> {
-        let starts = self
-            .start
-            .into_iter()
-            .chain(self.steps.iter().map(|step| step.end));
-        let step = |(from, step): (Position, &Step)| message::Step {
+        let step = |(from, step): (Point, &Step)| message::Step {
             points: [&step.bends[..], &[step.end.point]].concat(),
             by_lift: step.by_lift,
             leeway: step.leeway,
-            limit: step.speed_limit(from.point, rules),
+            limit: step.speed_limit(from, rules),
         };
         Some(Steps {
             tolerance: rules.tolerance.into(),
             start: self.start?.point,
             first: self.first,
-            further: starts.zip(&self.steps).map(step).collect(),
+            further: self.drives().map(step).collect(),
         })
     }
 }

@@ -1,11 +1,12 @@
-//! The promises T1, T2 and T4, checked from the bodies and from what people are told.
+//! The promises T1, T2, T4 and T6, checked from the bodies and from what people are told.
 
 use std::time::Duration;
 
+use super::closures::Closures;
 use crate::condition::Condition;
 use crate::drive::Standstill;
 use crate::ids::RobotId;
-use crate::movement::{discs_overlap, reaches};
+use crate::movement::{Rules, discs_overlap, reaches};
 use crate::place::Point;
 use crate::resource::{Purpose, Region};
 use crate::sim::happening::{Doing, Happening, Observer};
@@ -24,15 +25,17 @@ pub(super) struct Checks {
     /// What each robot on its way drives to, and since when without a report that it is blocked.
     trips: SortedMap<RobotId, (Doing, Time)>,
     next_look: Time,
+    pub(super) closures: Closures,
     pub(super) has_reported: bool,
     pub(super) has_made_way: bool,
     pub(super) has_met_obstacle: bool,
 }
 
 impl Checks {
-    pub(super) const fn new(radius: f64, calm: Time) -> Self {
+    pub(super) fn new(rules: &Rules, calm: Time) -> Self {
         Checks {
-            radius,
+            radius: rules.body_radius(),
+            closures: Closures::new(rules.roadmap()),
             calm,
             commanded: Vec::new(),
             trips: SortedMap::new(),
@@ -45,11 +48,18 @@ impl Checks {
 
     /// Returns the promise that is broken, and how.
     pub(super) fn look(&mut self, sim: &Sim) -> Option<(&'static str, String)> {
+        self.closures.look(sim);
         while let Some(robot) = self.commanded.pop() {
             let body = sim.slots[sim.index[&robot.node()]].body.as_ref();
             self.has_met_obstacle |= body.is_some_and(|body| body.standstill() == Some(Standstill::Blocked));
             if let Some(other) = self.in_the_way(sim, robot) {
                 return Some(("T1", format!("{robot:?} is sent onto floor of {other:?}")));
+            }
+            if self
+                .closures
+                .is_entered(&ahead(sim, sim.index[&robot.node()]), sim)
+            {
+                return Some(("T6", format!("{robot:?} is sent into a closure")));
             }
             if let Some(name) = trespass(sim, robot) {
                 return Some(("R1", format!("{robot:?} is sent through {name} without a lease")));
@@ -123,7 +133,7 @@ fn trespass(sim: &Sim, robot: RobotId) -> Option<&String> {
 }
 
 /// The lines that the body in `slot` will still drive, or its point.
-fn ahead(sim: &Sim, slot: usize) -> Vec<[Point; 2]> {
+pub(super) fn ahead(sim: &Sim, slot: usize) -> Vec<[Point; 2]> {
     let body = sim.slots[slot]
         .body
         .as_ref()

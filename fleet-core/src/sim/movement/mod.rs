@@ -4,6 +4,7 @@ mod accidents;
 mod bodies;
 mod calls;
 mod checks;
+mod closures;
 mod clutter;
 mod contacts;
 mod halls;

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use super::checks::Checks;
+use super::checks::{self, Checks};
 use super::clutter::Clutter;
 use super::contacts::Broken;
 use super::halls::Hall;
@@ -20,14 +20,15 @@ use crate::sim::happening::{Happening, Observer};
 use crate::sim::invariants::{Invariants, Violation};
 use crate::sim::storm::{LAST, Scale, Storm};
 use crate::sim::trial::{Case, Coverage, Parts, Verdict};
-use crate::sim::world::Sim;
+use crate::sim::world::{Sim, SimEvent};
 use crate::sorted::Sort;
 use crate::store::{self, Document};
 use crate::task::{Task, TaskSpec};
 use crate::time::Time;
 
-/// Sets apart what the floor is drawn from.
+/// These set apart what the floor and the spills are drawn from.
 const FLOOR: u64 = 0x666c_6f6f_7273_2121;
+const SPILLS: u64 = 0x7370_696c_6c73_2121;
 /// T3: the time for each task, after the calm. A robot may have to wait for the escort at each stop.
 const FOR_A_TASK: Duration = Duration::from_secs(900);
 /// How long a storm goes on after the calm on a map that T3 does not cover.
@@ -47,9 +48,11 @@ pub const COVERED: &[&str] = &[
     "map: one-way lanes",
     "map: too little room",
     "order: close",
+    "order: close ahead of a halted robot",
     "planner: nonsense",
     "planner: nothing",
     "resource: lease",
+    "robot: kept out of a closure",
     "robot: made way",
     "robot: met an obstacle",
     "robot: removed",
@@ -68,8 +71,10 @@ pub const COVERED_IN_HALLS: &[&str] = &[
     "floor: person",
     "map: changed",
     "order: close",
+    "order: close ahead of a halted robot",
     "planner: nonsense",
     "resource: lease",
+    "robot: kept out of a closure",
     "robot: made way",
     "robot: met an obstacle",
     "robot: removed",
@@ -103,6 +108,8 @@ pub struct FloorStorm {
 #[derive(Clone, Debug)]
 enum Incident {
     Close(Closure),
+    /// People halt a robot that drives, close the floor just ahead of it a moment later, and resume it after this time.
+    Spill(Duration),
     LoseTable,
     /// People restart the witness with this number, with other rules.
     NewMap(usize, Box<Rules>),
@@ -150,7 +157,7 @@ impl FloorStorm {
             1 => Some(Defect::Lame),
             _ => None,
         };
-        let incidents = incidents(storm.calm(), corners, &mut random);
+        let incidents = incidents(&storm, corners, &mut random);
         let stalls = (random.corner(0.0, 0.1), random.span(0.3, 10.0));
         FloorStorm {
             clutter: Clutter::draw(seed, &places),
@@ -200,7 +207,7 @@ impl FloorStorm {
         rules.defect = random
             .chance(0.1)
             .then(|| Defect::Nonsense(u64::from(10 + random.below(100))));
-        let mut incidents = incidents(storm.calm(), corners, &mut random);
+        let mut incidents = incidents(&storm, corners, &mut random);
         if random.chance(0.5) {
             let first = random.between(0.0, LAST / 2.0);
             for witness in 0..storm.config.witnesses.len() {
@@ -246,12 +253,12 @@ impl FloorStorm {
         self
     }
 
-    /// Runs the storm and the calm after it, and tells `observer` everything that happens. Checks T1 to T4, B4, and the
+    /// Runs the storm and the calm after it, and tells `observer` everything that happens. Checks T1 to T4, T6, B4, and the
     /// promises of safety for tasks. Stops when one is broken.
     pub fn run(&self, observer: &mut dyn Observer) -> Verdict {
         let mut watch = Watch {
             invariants: Invariants::of(&self.storm.config, &self.storm.robots, Time::NEVER),
-            checks: Checks::new(self.rules.body_radius(), self.storm.calm()),
+            checks: Checks::new(&self.rules, self.storm.calm()),
             energy: energy::Checks::default(),
             coverage: Coverage::default(),
             observer,
@@ -283,6 +290,7 @@ impl FloorStorm {
         let Watch {
             checks, mut coverage, ..
         } = watch;
+        coverage.count("robot: kept out of a closure", checks.closures.has_bound.into());
         coverage.count("robot: made way", checks.has_made_way.into());
         coverage.count("robot: met an obstacle", checks.has_met_obstacle.into());
         coverage.count("robot: reported as blocked", checks.has_reported.into());
@@ -310,7 +318,10 @@ impl FloorStorm {
         sim.delay_steps(self.stalls.0, Duration::ZERO, self.stalls.1);
         for (at, incident) in &self.incidents {
             self.run_until(*at, sim, watch)?;
-            watch.cause(incident, sim);
+            match incident {
+                Incident::Spill(halted) => self.spill(*halted, sim, watch)?,
+                incident => watch.cause(incident, sim),
+            }
         }
         let end = match self.has_room {
             true => calm + FOR_A_TASK * self.storm.scale.tasks,
@@ -333,6 +344,28 @@ impl FloorStorm {
             let holders = sim.floor().map(|floor| floor.holders);
             return Err(("T3", format!("{} tasks never end: {holders:?}", sim.open())));
         }
+        Ok(())
+    }
+
+    fn spill(&self, halted: Duration, sim: &mut Sim, watch: &mut Watch<'_>) -> Result<(), Broken> {
+        let next_point = |slot: &usize| {
+            Some((
+                sim.slots[*slot].node.id().robot(),
+                checks::ahead(sim, *slot).get(1)?[1],
+            ))
+        };
+        let Some((robot, centre)) = sim.robots.iter().find_map(next_point) else {
+            return Ok(());
+        };
+        sim.halt(robot, true, watch);
+        sim.agenda.enter(sim.now() + halted, SimEvent::Halt(robot, false));
+        self.run_until(sim.now() + Duration::from_millis(800), sim, watch)?;
+        let [one, other] = [-0.2, 0.2].map(|metres| Point::new(centre.x() + metres, centre.y() + metres));
+        watch.coverage.count("order: close ahead of a halted robot", 1);
+        watch.cause(
+            &Incident::Close(Closure::new("spill", one, other).expect("valid")),
+            sim,
+        );
         Ok(())
     }
 
@@ -426,9 +459,16 @@ fn move_places(storm: &mut Storm, place: &mut impl FnMut() -> Point) {
     (config.chargers.iter_mut().chain(&mut config.refuges)).for_each(|at| *at = Place::Point(place()));
 }
 
-/// The `calm`, and before it perhaps a closure between these `corners` and the loss of the table. They are in order.
-fn incidents(calm: Time, corners: [Point; 2], random: &mut Random) -> Vec<(Time, Incident)> {
-    let mut incidents = vec![(calm, Incident::Calm)];
+/// The calm, and before it perhaps a closure between these `corners`, a spill and the loss of the table. They are in order.
+fn incidents(storm: &Storm, corners: [Point; 2], random: &mut Random) -> Vec<(Time, Incident)> {
+    let (mut incidents, mut spills) = (
+        vec![(storm.calm(), Incident::Calm)],
+        Random::new(storm.seed ^ SPILLS),
+    );
+    if spills.chance(0.3) {
+        let halted = spills.span(1.0, 10.0) + storm.config.lease.guard() * 2;
+        incidents.push((time(spills.between(5.0, LAST)), Incident::Spill(halted)));
+    }
     if random.chance(0.3) {
         let closure = Closure::new("spill", corners[0], corners[1]).expect("valid");
         incidents.push((time(random.between(0.0, LAST)), Incident::Close(closure)));
@@ -482,10 +522,12 @@ impl Watch<'_> {
         match incident {
             Incident::Close(closure) => {
                 self.coverage.count("order: close", 1);
+                self.checks.closures.note_order(Some(closure));
                 sim.order_floor(&FloorOrder::Close(closure.clone()), self);
             }
             Incident::LoseTable => {
                 self.coverage.count("table: lost", 1);
+                self.checks.closures.note_order(None);
                 for witness in sim.witnesses.clone() {
                     sim.with(witness, self, |node, now, travel| {
                         let version = node.document(store::FLOOR[0]).map_or(0, Document::version);
@@ -502,7 +544,10 @@ impl Watch<'_> {
                     sim.crash(slot, Some(Duration::from_secs(1)), true, self);
                 }
             }
+            // The storm itself plays this one, since it takes time.
+            Incident::Spill(_) => {}
             Incident::Calm => {
+                self.checks.closures.note_order(None);
                 sim.begin_calm(self);
                 sim.delay_steps(0.0, Duration::ZERO, Duration::ZERO);
             }
