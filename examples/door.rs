@@ -54,6 +54,10 @@ impl Body for Visitor {
     fn pose(&self) -> Pose {
         self.at.into()
     }
+
+    fn stops_by_itself(&self) -> bool {
+        true // it is simulated by this program. A real body needs a watchdog for that
+    }
 }
 
 fn main() -> Result<(), Box<dyn Error>> {

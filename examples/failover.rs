@@ -203,6 +203,10 @@ impl Body for Worker {
             self.finished.extend(self.task);
         }
     }
+
+    fn stops_by_itself(&self) -> bool {
+        true // it is simulated by this program. A real body needs a watchdog for that
+    }
 }
 
 fn name(id: NodeId) -> String {

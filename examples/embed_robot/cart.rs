@@ -35,4 +35,8 @@ impl Body for Cart {
     fn pose(&self) -> Pose {
         Place::at(self.x, 0.0).into()
     }
+
+    fn stops_by_itself(&self) -> bool {
+        true // it is simulated by this program. A real body needs a watchdog for that
+    }
 }

@@ -274,4 +274,8 @@ impl Body for Cart {
     fn notice(&mut self, notice: &Notice) {
         println!("{notice:?}");
     }
+
+    fn stops_by_itself(&self) -> bool {
+        true // it is simulated by this program. A real body needs a watchdog for that
+    }
 }

@@ -136,7 +136,7 @@ pub trait Body {
     /// Return `false` for a vehicle that goes on with its orders. The robot then [commits](crate::ledger::Commitment) to
     /// each exclusive task, and a begun task goes to no other robot until a person reopens it.
     ///
-    /// The default is `true`. With the feature `tracing`, the robot warns of a body that leaves it at that.
+    /// The default is `true`. The robot [warns](crate::Event::WatchdogAssumed) of a body that leaves it at that.
     fn stops_by_itself(&self) -> bool {
         swap_default_mark(true);
         true

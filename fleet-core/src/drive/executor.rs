@@ -58,12 +58,15 @@ pub struct Executor<B: Body> {
     reports: Reports,
     /// Whether the body has ever had own prices.
     has_priced: bool,
+    /// Whether the node has yet to warn that the body leaves `stops_by_itself` at its default.
+    assumes_watchdog: bool,
 }
 
 impl<B: Body> Executor<B> {
     /// Creates an executor, and halts `body`: it may still follow a command of an earlier process.
     pub fn new(body: B) -> Self {
         Executor {
+            assumes_watchdog: body.read_state().stops_by_itself.is_none(),
             machine: Machine::new(body),
             goal: Goal::Idle,
             stage: Stage::Ask,
@@ -83,7 +86,11 @@ impl<B: Body> Executor<B> {
     /// Checks that the body may go on, looks at it, and gives it the next command if that is due.
     pub fn step(&mut self, now: Time, node: &mut impl NodeAccess) {
         self.stepped = now;
+        if self.assumes_watchdog {
+            self.assumes_watchdog = node.with_turn(|turn| turn.node.warn_of_watchdog()).is_none();
+        }
         self.course.set_stale(false);
+        self.note_work(now);
         self.doubts.read(now, &self.machine.body_mut().health());
         // The check comes first, because a body may act while it is looked at.
         if !matches!(self.stage, Stage::Rest | Stage::Wait(_) | Stage::Blocked(_))
@@ -207,6 +214,7 @@ impl<B: Body> Executor<B> {
 
     /// Reads the pose for a node that acts before the next step. It is not valid while the robot has none, or doubts it.
     pub(crate) fn read_pose(&mut self, now: Time) -> Pose {
+        self.note_work(now);
         self.machine.read(now);
         self.machine.pose().unwrap_or(NOWHERE.into())
     }
@@ -354,6 +362,13 @@ impl<B: Body> Executor<B> {
             self.machine.body_mut().renew(reply.left);
         }
         Some((reply, result))
+    }
+
+    /// Call this before the body is read, so that a load which it has picked up is not taken for a fall.
+    fn note_work(&mut self, now: Time) {
+        if matches!(self.stage, Stage::Work) {
+            self.machine.note_work(now);
+        }
     }
 
     fn query(&mut self, now: Time) -> Query {

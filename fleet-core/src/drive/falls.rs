@@ -1,6 +1,7 @@
 //! Whether a body lies on the floor.
 //!
-//! Either it says so, or it states a larger radius while its pose jumps by up to its length.
+//! Either it says so, or it states a larger radius while its pose jumps by up to its length. A radius that grows with work is
+//! that of a load.
 
 use core::time::Duration;
 
@@ -18,6 +19,8 @@ pub(super) struct Falls {
     radius: Option<Option<f64>>,
     /// When the radius last grew, unless it has shrunk since.
     grown: Option<Time>,
+    /// Until when a larger radius is that of a load which the body has picked up.
+    loads_until: Time,
     is_stated: bool,
     is_inferred: bool,
     /// Until when a fall, or the end of one, explains a jump.
@@ -29,7 +32,7 @@ impl Falls {
     pub(super) fn read(&mut self, now: Time, state: &BodyState) {
         let (radius, was_fallen) = (state.footprint.radius(), self.is_fallen());
         match self.radius.replace(radius) {
-            Some(before) if radius > before => self.grown = Some(now),
+            Some(before) if radius > before && now >= self.loads_until => self.grown = Some(now),
             Some(before) if radius < before => (self.grown, self.is_inferred) = (None, false),
             _ => {}
         }
@@ -38,6 +41,10 @@ impl Falls {
         if was_fallen != self.is_fallen() {
             self.explains_until = now + LAG;
         }
+    }
+
+    pub(super) fn note_work(&mut self, now: Time) {
+        self.loads_until = now + LAG;
     }
 
     /// Returns whether a fall explains a jump of these `metres`.

@@ -35,13 +35,6 @@ impl<B: Body> Machine<B> {
     /// Halts `body`: it may still follow a command of an earlier process.
     pub(super) fn new(mut body: B) -> Self {
         body.obey(BodyCommand::Halt);
-        #[cfg(feature = "tracing")]
-        if body.read_state().stops_by_itself.is_none() {
-            tracing::warn!(
-                "the body counts as having a watchdog only by default: implement `stops_by_itself`, and return `true` only \
-                 if it stops when this program dies"
-            );
-        }
         Machine {
             body,
             state: BodyState::default(),
@@ -148,6 +141,10 @@ impl<B: Body> Machine<B> {
             .rest()
             .map_or(Time::ZERO, |(_, since)| since);
         now < shifted + QUIET && self.motion.stood_for(shifted) > QUIET && self.motion.is_still()
+    }
+
+    pub(super) fn note_work(&mut self, now: Time) {
+        self.poses.note_work(now);
     }
 
     pub(super) fn note_bearings(&mut self, bearings: Bearings) {

@@ -40,7 +40,7 @@ pub(super) struct Poses {
     restart: Option<PoseDoubt>,
     doubts: u32,
     jumped_at: Time,
-    localisations: u64,
+    localisations: Option<u64>,
     is_vouched_for: bool,
     bearings: Bearings,
     reach: Reach,
@@ -53,7 +53,11 @@ impl Poses {
         if moves {
             self.reach.note_moving(now);
         }
-        if core::mem::replace(&mut self.localisations, state.localisations) < state.localisations {
+        let before = self.localisations.replace(state.localisations);
+        if before
+            .or(state.counts_from_zero.then_some(0))
+            .is_some_and(|before| before < state.localisations)
+        {
             self.believe_next();
         }
         let Some(here) = state.pose.and_then(|pose| pose.place.point()) else {
@@ -157,6 +161,11 @@ impl Poses {
     /// The last pose is no measure for the next. A doubt stays.
     pub(super) fn forget(&mut self) {
         self.believed.take_if(|_| self.jump.is_none());
+    }
+
+    /// The body works at a stop.
+    pub(super) fn note_work(&mut self, now: Time) {
+        self.falls.note_work(now);
     }
 
     /// The body has got a drive.

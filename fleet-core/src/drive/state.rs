@@ -14,10 +14,12 @@ pub struct BodyState {
     /// How long ago that pose was measured. With it the robot notices smaller jumps, and waits for a late pose before it
     /// gives floor back.
     pub pose_age: Option<Duration>,
-    /// How often the body was localised anew since this process began, as at a marker or by a person. The robot believes
-    /// the pose that comes with an increase, wherever that is. So count only when the new pose is there, and do not
-    /// count a reset of the odometry.
+    /// How often the body was localised anew, as at a marker or by a person. The robot believes the pose that comes with an
+    /// increase, wherever that is. So count only when the new pose is there, and do not count a reset of the odometry. The
+    /// first reading is no increase, since the count may be older than this process.
     pub localisations: u64,
+    /// Whether [`localisations`](Self::localisations) was zero when this process began. Then its first reading can be an increase too.
+    pub counts_from_zero: bool,
     /// Whether the body takes commands.
     pub mode: Mode,
     /// Whether the body stands although it is still busy: it cannot end its drive here, and goes on after the next

@@ -165,6 +165,11 @@ impl<'a> Line<'a> {
             Event::Drained(robot) => {
                 Line::info("the robot is out of service and has no task left").robot(*robot)
             }
+            Event::Stranger(stranger) => Line::error("a node of another fleet is in reach").detail(stranger),
+            Event::NotAccepted(task) => Line::error("the task has never reached a majority").task(*task),
+            Event::WatchdogAssumed => Line::warn(
+                "the body counts as having a watchdog only by default: implement `stops_by_itself`",
+            ),
             Event::Way => Line::debug("the robot's granted floor has changed"),
             Event::RobotRefused(robot) => {
                 Line::error("the robot does not keep to traffic control, and gets no tasks").robot(*robot)

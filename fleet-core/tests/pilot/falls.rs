@@ -115,3 +115,17 @@ fn a_body_that_falls_at_its_charger_is_halted() {
     site.tick();
     assert_eq!(site.cart(0).charges_to, None);
 }
+
+#[test]
+fn a_jump_after_the_pick_of_a_wide_load_is_doubted_and_no_fall() {
+    let mut site = corridor([Cart::at(0.0)], 1);
+    site.submit(delivery());
+    site.until("it picks", |site| site.cart(0).works());
+    site.cart_mut(0).footprint = Footprint::new().with_radius(0.6).unwrap();
+    site.tick();
+    site.cart_mut(0).x += 1.5;
+    site.tick();
+    site.assert_stands(0, Standstill::DoubtedPose);
+    site.cart_mut(0).localisations += 1;
+    site.until("the task is done", |site| site.is_done(1));
+}

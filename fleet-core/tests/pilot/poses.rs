@@ -259,3 +259,34 @@ fn a_robot_that_restarts_in_a_door_with_a_wrong_pose_keeps_the_door() {
     site.wait(60);
     assert_eq!((is_doubted(&site, 0), site.holders()), (true, 1));
 }
+
+#[test]
+fn localisations_from_before_a_restart_do_not_vouch_for_the_first_pose() {
+    let mut site = corridor([Cart::at(0.0)], 1);
+    site.wait(5);
+    let mut cart = Cart::at(12.0);
+    cart.localisations = 3;
+    site.restart(0, cart);
+    site.wait(20);
+    assert!(is_doubted(&site, 0));
+    site.cart_mut(0).localisations += 1;
+    site.until("it holds its new place", |site| way(site, 0) == [12.0]);
+}
+
+#[test]
+fn a_confirmation_is_refused_if_the_pose_has_jumped_again_before_it_arrives() {
+    for mut site in jumped() {
+        site.robots[0].is_cut.set(true);
+        let order = Order::new(1, Command::ConfirmPoses(None));
+        for _ in 0..5 {
+            site.chief_turn().give_order(&order);
+            site.tick();
+        }
+        site.cart_mut(0).noise = 12.0;
+        site.tick();
+        site.robots[0].is_cut.set(false);
+        let outcome = confirm(&mut site, 1, None);
+        assert!(outcome.refusal.is_some() && outcome.robots.is_empty());
+        assert!(is_doubted(&site, 0));
+    }
+}

@@ -30,6 +30,7 @@ impl Body for Vehicle {
         let mut read = BodyState::of(self);
         read.pose_age = read.pose.and(self.link.position_age());
         read.localisations = self.link.last_state().map_or(0, |state| state.localisations);
+        read.counts_from_zero = true;
         read.is_paused = self.brake.has_paused
             && self
                 .state()

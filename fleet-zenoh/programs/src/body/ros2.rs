@@ -338,7 +338,7 @@ impl Body for Ros2 {
             .zip(self.pose.place.point());
         state.distance_to_goal = measured.map(|(trip, here)| here.distance(trip.target.point));
         state.goal_tolerance = measured.map(|_| self.goal_tolerance);
-        state.localisations = self.localisations.count();
+        (state.localisations, state.counts_from_zero) = (self.localisations.count(), true);
         state
     }
 

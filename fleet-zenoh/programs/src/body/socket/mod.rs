@@ -413,7 +413,7 @@ impl Body for Socket {
         let mut state = super::state_of(self);
         let stated = self.state().and_then(State::pose_age).zip(self.link.as_ref());
         state.pose_age = stated.map(|(age, link)| age + link.heard.elapsed());
-        (state.mode, state.localisations) = (self.mode, self.localisations);
+        (state.mode, state.localisations, state.counts_from_zero) = (self.mode, self.localisations, true);
         state.goal_tolerance = Some(self.tolerance);
         let pose = self.state().and_then(|state| state.pose);
         state.distance_to_goal = pose
