@@ -61,6 +61,9 @@
 //!     fn pose(&self) -> Pose {
 //!         Place::at(self.x, 0.0).into()
 //!     }
+//!     fn stops_by_itself(&self) -> bool {
+//!         true // it is simulated by this program. A real body needs a watchdog for that
+//!     }
 //! }
 //!
 //! # let (clock, random) = (|| Time::ZERO, 7);
@@ -166,8 +169,8 @@ pub use domain::bundle;
 pub use domain::{ability, ids, limits, precedence};
 use domain::{action, custom, details, features, pricing, random, sorted, stop_result};
 use domain::{
-    bid, condition, edition, epoch, holdup, invalid, load, objective, place, quorum, record, regime, robot,
-    standing, task, time, waiting,
+    bid, condition, edition, epoch, holdup, identity, invalid, load, objective, place, quorum, record,
+    regime, robot, standing, task, time, waiting,
 };
 
 pub use ability::{Abilities, Ability};
@@ -181,6 +184,7 @@ pub use drive::{Body, Driver, Pilot, Progress};
 pub use edition::Edition;
 pub use epoch::Epoch;
 pub use holdup::Holdup;
+pub use identity::Identity;
 pub use ids::{NodeId, RobotId, TaskId};
 pub use invalid::{Invalid, Problem};
 #[cfg(feature = "std")]

@@ -255,6 +255,16 @@ impl Members {
         Some(Arrival::Same)
     }
 
+    /// For an observer. A robot that has lost its disk counts its starts from 1 again, if nobody else remembers them.
+    pub(crate) fn forget_start(&mut self, robot: RobotId, beat: &Heartbeat) {
+        if let Some(member) = self.members.get_mut(&robot)
+            && !member.alive
+            && (beat.boot, beat.ask) < (member.boot, member.ask)
+        {
+            member.boot = 0;
+        }
+    }
+
     /// A sign of life. `None` if the robot is unknown, or this is older than the last one.
     pub(crate) fn heartbeat(&mut self, robot: RobotId, beat: &Heartbeat, now: Time) -> Option<Arrival> {
         let member = self.members.get_mut(&robot)?;

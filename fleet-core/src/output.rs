@@ -325,6 +325,27 @@ pub enum Event {
     /// The queue of the transport stays full, although this node has slowed its repeats down as far as it can. The link is
     /// too narrow for this fleet, or its queue too short: widen it, or raise [`Config::heartbeat`](crate::Config::heartbeat).
     LinkTooNarrow,
+    /// This node has met one that is [not of its fleet](crate::Node::strangers). A person must decide what becomes of the
+    /// tasks and halts of that node.
+    Stranger(Stranger),
+    /// A minority of the witnesses had taken this task, and the fleet has not: it is too old to be passed on, or does not fit
+    /// any more. Submit it again, unless it has been done.
+    NotAccepted(TaskId),
+    /// The body of this robot leaves [`stops_by_itself`](crate::Body::stops_by_itself) at its default, so the fleet counts on
+    /// a watchdog that it may lack. An [`Executor`](crate::drive::Executor) reports this once. Log it as a warning.
+    WatchdogAssumed,
+}
+
+/// A node whose journal is not of the fleet around it, and what that journal holds.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[non_exhaustive]
+pub struct Stranger {
+    /// The node.
+    pub node: NodeId,
+    /// The number of tasks that it keeps as a witness, and that have not ended.
+    pub tasks: u32,
+    /// The number of halts that it knows.
+    pub halts: u32,
 }
 
 /// Why a node is kept out of the fleet.
@@ -369,13 +390,26 @@ pub enum Outside {
     /// lose what the copy holds.
     #[error("this witness has no memory, and the journal of {0} is a copy")]
     BesideCopy(NodeId),
+    /// The journal of this node is empty, the fleet [must be founded](crate::Node::require_founding) by a person, and the
+    /// node hears none that has a majority.
+    #[error(
+        "its data folder is empty, and it hears no fleet with a majority: start the fleet's witnesses, recover the fleet if most of them are gone, or found it if the site is new"
+    )]
+    NotFounded,
+    /// The journal of this node is of another fleet than the one that works around it.
+    #[error("its data folder is of another fleet, and holds {} open tasks and {} halts that the fleet here lacks: to join this fleet, empty the folder and start again", .0.tasks, .0.halts)]
+    OtherFleet(Stranger),
+    /// This node was a witness, and a person has [recovered](crate::orders::Command::Recover) the fleet without it.
+    #[error("the fleet was recovered without this witness, whose data folder holds {} open tasks and {} halts that the fleet may lack: to join again, empty the folder and start again", .0.tasks, .0.halts)]
+    Superseded(Stranger),
 }
 
 impl Outside {
     /// Whether it is the same cause, whatever time has passed.
     pub(crate) fn is_like(&self, other: &Outside) -> bool {
         match (self, other) {
-            (Outside::NameInUse { .. }, Outside::NameInUse { .. }) => true,
+            (Outside::NameInUse { .. }, Outside::NameInUse { .. })
+            | (Outside::OtherFleet(_), Outside::OtherFleet(_)) => true,
             _ => self == other,
         }
     }
@@ -530,9 +564,14 @@ impl Outbox {
         if to == Destination::Node(self.me) {
             self.own_extensions.push_back(frame);
         } else {
-            self.outputs
-                .push_back(Output::Send(Outgoing { to, class, frame }));
+            self.send_frame(to, class, frame);
         }
+    }
+
+    /// Sends a frame that is encoded already, to other nodes.
+    pub(crate) fn send_frame(&mut self, to: Destination, class: Class, frame: Arc<[u8]>) {
+        self.outputs
+            .push_back(Output::Send(Outgoing { to, class, frame }));
     }
 
     pub(crate) fn send_change(&mut self, to: NodeId, message: &ChangeMessage) {
@@ -554,8 +593,7 @@ impl Outbox {
 
     fn push_frames(&mut self, to: Destination, class: Class, frames: Frames) {
         for frame in frames.into_iter().flatten() {
-            self.outputs
-                .push_back(Output::Send(Outgoing { to, class, frame }));
+            self.send_frame(to, class, frame);
         }
     }
 

@@ -13,6 +13,7 @@ use alloc::vec::Vec;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
+use crate::identity::Tag;
 use crate::message::Message;
 use crate::planted::{self, Bug};
 use crate::stop_result::StopResult;
@@ -26,6 +27,8 @@ const USUAL: usize = 256;
 
 /// The kind of a detailed frame.
 const DETAILED: u8 = 67;
+/// The kind of the frames about the [identity](crate::Identity) of a fleet, of which one can hold another frame.
+pub(crate) const TAGGED: u8 = 86;
 /// Marks a byte of a number after which another follows.
 const MORE: u8 = 0x80;
 
@@ -122,8 +125,16 @@ pub(crate) fn decode_with_results(
 pub(crate) fn extension(frame: &[u8]) -> Option<u8> {
     match frame {
         [VERSION, DETAILED, ..] => None,
-        [VERSION, kind @ (64..=66 | 68 | 71..=85), ..] => Some(*kind),
+        [VERSION, kind @ (64..=66 | 68 | 71..=87), ..] => Some(*kind),
         _ => None,
+    }
+}
+
+/// Returns the tag of the fleet that has sent `frame`, if it has one, and the frame that follows the tag. That one may be empty.
+pub(crate) const fn untagged(frame: &[u8]) -> (Option<Tag>, &[u8]) {
+    match frame {
+        [VERSION, TAGGED, 0, a, b, c, d, rest @ ..] => (Some([*a, *b, *c, *d]), rest),
+        _ => (None, frame),
     }
 }
 
@@ -154,6 +165,7 @@ fn decode_as<T: DeserializeOwned>(frame: &[u8], limit: usize) -> Result<T, Frame
 /// Returns the kind of message in `frame`, as an index into [`KINDS`](crate::message::KINDS), without decoding the
 /// frame. `None` if the frame is too short, or this version does not know the kind.
 pub fn kind(frame: &[u8]) -> Option<usize> {
+    let (_, frame) = untagged(frame);
     // The number of the variant follows the version; below 128 it takes one byte.
     let kind = match frame {
         [VERSION, DETAILED, kind, ..] => *kind,

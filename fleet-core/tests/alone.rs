@@ -1,6 +1,8 @@
 //! A fleet of robots without a server.
 
 mod cut_off;
+mod handover;
+mod identity;
 mod links;
 mod observer;
 mod requests;

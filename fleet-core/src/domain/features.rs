@@ -44,6 +44,8 @@ impl Features {
     pub(crate) const ABSENCES: Features = Features(1 << 16);
     /// A robot tells a witness which slots of a resource it has claimed.
     pub(crate) const SLOTS: Features = Features(1 << 17);
+    /// A node knows the identity of its fleet. A witness takes what a former one hands over, and lists its halts with their ages.
+    pub(crate) const IDENTITY: Features = Features(1 << 18);
     /// Those of this build.
     pub(crate) const OWN: Features = Self::COMMITMENTS
         .and(Self::PRESENCE)
@@ -62,7 +64,8 @@ impl Features {
         .and(Self::PIECES)
         .and(Self::REQUESTS)
         .and(Self::ABSENCES)
-        .and(Self::SLOTS);
+        .and(Self::SLOTS)
+        .and(Self::IDENTITY);
 
     pub(crate) const fn and(self, other: Features) -> Features {
         Features(self.0 | other.0)

@@ -15,6 +15,7 @@ pub(crate) mod edition;
 pub(crate) mod epoch;
 pub(crate) mod features;
 pub(crate) mod holdup;
+pub(crate) mod identity;
 pub mod ids;
 pub(crate) mod invalid;
 pub mod limits;

@@ -93,6 +93,18 @@ pub enum Entry {
     /// The witness was [left behind](crate::Node::left_behind). The tasks and commitments before this entry are void, and
     /// its memory is [`Lost`](Entry::Lost).
     Dropped,
+    /// The node belongs to this fleet from now on.
+    Fleet(Box<crate::identity::Identity>),
+    /// The node begins anew in a fleet. The editions before this entry are void, and so is all that it has stored as a witness.
+    Unseated,
+    /// A person has [recovered](crate::orders::Command::Recover) the fleet without this witness, which stays out for good.
+    Superseded,
+    /// The witness is losing its seat, and must hand this over to the present witnesses.
+    Parcel(super::Parcel),
+    /// A majority of them has stored the oldest [`Parcel`](Entry::Parcel).
+    HandedOver,
+    /// The robot is no witness at this restart count. Until [`Regained`](Entry::Regained) or [`Started`](Entry::Started), it has not voted.
+    NoVoteSince(u32),
 }
 
 /// Why bytes could not be read as an entry.
@@ -166,7 +178,9 @@ impl Entry {
                 }
                 Entry::Buried { task, .. } => drop(live.remove(task)),
                 // These date the entries before them, or make them void.
-                Entry::Uptime(_) | Entry::Dropped | Entry::Witnesses(_) => (open, live) = Default::default(),
+                Entry::Uptime(_) | Entry::Dropped | Entry::Witnesses(_) | Entry::Unseated => {
+                    (open, live) = Default::default()
+                }
                 _ => {}
             }
             entries.push(entry);

@@ -241,6 +241,15 @@ impl Peers {
         self.peers.get(&node).map_or((0, 0), |peer| peer.sign)
     }
 
+    /// For an observer. A witness that has lost its disk counts its starts from 1 again, if nobody else remembers them.
+    pub(super) fn forget_if_silent(&mut self, node: NodeId, rules: &Rules, now: Time) {
+        if let Some(peer) = self.peers.get_mut(&node)
+            && now >= peer.heard + rules.suspicion
+        {
+            (peer.sign, peer.read) = ((0, 0), (0, 0));
+        }
+    }
+
     /// Takes a digest for a sign of life, if it is a new one.
     pub(super) fn receive_sign(&mut self, from: NodeId, digest: &Digest, now: Time) {
         let sign = (digest.boot, digest.number);

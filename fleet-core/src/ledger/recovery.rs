@@ -19,8 +19,10 @@ pub(super) struct Recovery {
     pub(super) has_memory: bool,
     /// Whether it may count on robots to tell what they know.
     pub(super) asks_robots: bool,
-    /// Whether it was made a witness while it ran, so that no vote of an earlier start can be under way.
+    /// Whether it is new in its seat, so that no vote of an earlier start can be under way.
     is_newcomer: bool,
+    /// Whether it must learn from witnesses that have their memory, because only a person may begin the fleet anew.
+    requires_memory: bool,
     /// What robots have told, in case most witnesses remember nothing.
     recalled: SortedMap<TaskId, TaskRecord>,
     /// What each of the others has under the ids of the tasks that are not accepted.
@@ -53,12 +55,18 @@ impl Witness {
         self.recovery = Some(Recovery::default());
     }
 
-    /// This start is new among the witnesses.
-    pub(crate) fn begin_as_newcomer(&mut self) {
-        self.recovery = Some(Recovery {
-            is_newcomer: true,
-            ..Recovery::default()
-        });
+    /// This witness cannot have voted in its seat yet.
+    pub(crate) const fn note_newcomer(&mut self) {
+        if let Some(recovery) = &mut self.recovery {
+            recovery.is_newcomer = true;
+        }
+    }
+
+    /// If this witness lacks its memory, it waits for others that know all that the fleet has decided.
+    pub(crate) const fn require_memory(&mut self) {
+        if let Some(recovery) = &mut self.recovery {
+            recovery.requires_memory = true;
+        }
     }
 
     /// Robots will tell what they know, if this witness has lost its memory.
@@ -238,7 +246,17 @@ impl Witness {
         let all = self.peers.ids().into_iter().all(has_told);
         let is_first =
             recovery.is_newcomer || (self.boot == 1 && (!recovery.asks_robots || self.rules.is_new(self.me)));
-        let enough = is_first && quorum.is_in_every_majority(self.me, remembers);
+        let knows_all = quorum.is_in_every_majority(self.me, remembers);
+        if recovery.requires_memory && !knows_all {
+            // Those that had no memory may have got it since, so they are asked again.
+            let blank = Vec::from_iter(recovery.complete.keys().copied().filter(|peer| !remembers(*peer)));
+            if all && let Some(recovery) = &mut self.recovery {
+                recovery.told.retain(|peer, _| !blank.contains(peer));
+                recovery.complete.retain(|peer, _| !blank.contains(peer));
+            }
+            return;
+        }
+        let enough = is_first && knows_all;
         let others_decide = quorum.is_majority(remembers);
         // Where most remember nothing, and the others are not there, there is nothing to wait for: the fleet begins, or
         // has lost more than it can.

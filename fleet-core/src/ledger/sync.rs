@@ -84,7 +84,18 @@ impl Witness {
             .is_majority(|node| node == self.me || self.peers.is_there(node, &self.rules, now))
     }
 
+    /// Like [`has_quorum`](Self::has_quorum), but a witness counts only once it has said that it has its memory.
+    pub(crate) fn has_proven_quorum(&self, now: Time) -> bool {
+        let is_there = |node| self.peers.said_ready(node) && self.peers.is_there(node, &self.rules, now);
+        self.is_ready()
+            && self
+                .rules
+                .panel
+                .is_majority(|node| node == self.me || is_there(node))
+    }
+
     /// Returns the other witnesses.
+
     pub fn others(&self) -> Vec<NodeId> {
         self.peers.ids()
     }
@@ -260,6 +271,9 @@ impl Witness {
 
     pub(super) fn on_digest(&mut self, from: NodeId, digest: Digest, of_this_set: bool, now: Time) {
         let same = digest.sums.contains(&(Scope::ALL, self.ledger.sum(Scope::ALL)));
+        if self.rules.panel.seat(self.me).is_none() {
+            self.peers.forget_if_silent(from, &self.rules, now);
+        }
         let has_restarted = digest.number > 0 && digest.boot > self.peers.last_sign(from).0;
         self.peers.receive_sign(from, &digest, now);
         if digest.echo.0 == self.boot {

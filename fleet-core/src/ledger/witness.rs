@@ -251,6 +251,12 @@ impl Witness {
             | Entry::Document { .. }
             | Entry::Resource(_)
             | Entry::Witnesses(_)
+            | Entry::Fleet(_)
+            | Entry::Unseated
+            | Entry::Superseded
+            | Entry::Parcel(_)
+            | Entry::HandedOver
+            | Entry::NoVoteSince(_)
             | Entry::Presence(_) => {}
             Entry::Lost => self.recovery = Some(Recovery::default()),
             Entry::Regained => self.recovery = None,

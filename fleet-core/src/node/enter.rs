@@ -2,7 +2,7 @@
 
 use alloc::vec::Vec;
 
-use super::gate::{Gate, Step};
+use super::gate::Step;
 use super::introduce::Form;
 use super::mode::Ladder;
 use super::recording::Input;
@@ -42,7 +42,7 @@ impl Node {
     #[must_use]
     pub fn joining(mut self, process: u64) -> Self {
         self.note(|| Input::Joining(process));
-        self.gate = Gate::closed(process, false);
+        self.gate.close(process, false);
         self.extensions.set_process(process);
         self
     }
@@ -53,7 +53,7 @@ impl Node {
     /// The node uses its own settings until a neighbour answers, and also if none does.
     #[must_use]
     pub fn newcomer(mut self, process: u64) -> Self {
-        self.gate = Gate::closed(process, true);
+        self.gate.close(process, true);
         self.extensions.set_process(process);
         self
     }
@@ -174,7 +174,12 @@ impl Node {
     ) -> bool {
         let passage = match planted::is(Bug::NoNameCheck) {
             true => Passage::Free,
-            false => self.gate.register.pass(from, message, now, &self.config),
+            false => {
+                if self.is_observer() {
+                    self.gate.register.forget_if_gone(from, now, &self.config);
+                }
+                self.gate.register.pass(from, message, now, &self.config)
+            }
         };
         if let Message::Witness(_, Between::Digest(digest)) = message
             && digest.ready
@@ -223,6 +228,7 @@ impl Node {
     /// Takes over a higher restart count, and writes it down: the next start has to go on from there.
     fn recount(&mut self, boot: u32) {
         (self.boot, self.recounted) = (boot, true);
+        self.extensions.rotation.no_vote_since = None;
         self.out.store(Entry::Started(boot));
     }
 
@@ -336,7 +342,7 @@ impl Node {
 
     /// Introduces this process if that is due, and does what follows from the answers.
     pub(super) fn see_gate(&mut self, now: Time, travel: &mut dyn Travel) {
-        if !self.gate.asks() {
+        if !self.gate.asks() || self.gate.is_barred {
             return;
         }
         let mut taught = false;
@@ -394,13 +400,13 @@ impl Node {
         }
     }
 
-    fn stay_outside(&mut self, outside: Outside, now: Time, travel: &mut dyn Travel) {
+    pub(super) fn stay_outside(&mut self, outside: Outside, now: Time, travel: &mut dyn Travel) {
         let worked = self.gate.inside;
         self.leave(now, travel);
-        // A process that has just ended is still thought to be there for a moment, and a copy soon hears the others.
+        // A process that has just ended is still thought to be there for a moment, and a copy or a new robot soon hears the others.
         let may_pass = matches!(
             outside,
-            Outside::NameInUse { .. } | Outside::Copy | Outside::BesideCopy(_)
+            Outside::NameInUse { .. } | Outside::Copy | Outside::BesideCopy(_) | Outside::NotFounded
         );
         let since = self.gate.objected.unwrap_or(now);
         let lasts = worked || !may_pass || now.since(since) >= patience(&self.config);

@@ -36,6 +36,8 @@ pub(super) struct Extensions {
     pub(super) halts: super::halts::Halts,
     pub(super) orders: super::orders::Orders,
     pub(super) rotation: super::succession::Rotation,
+    pub(super) lineage: super::identity::Lineage,
+    pub(super) handover: super::handover::Handover,
     pub(super) rights: crate::orders::Rights,
     pub(super) client: super::requests::Client,
     pub(super) awaited: super::requests::Awaited,
@@ -61,7 +63,8 @@ impl Extensions {
     }
 
     pub(super) fn memory(&self) -> Vec<Entry> {
-        self.store.memory().chain(self.resources.memory()).collect()
+        let of_witness = self.store.memory().chain(self.resources.memory());
+        of_witness.chain(self.handover.memory()).collect()
     }
 
     pub(super) fn next_timeout(&self) -> Option<Time> {
@@ -77,6 +80,9 @@ impl Extensions {
             .chain(self.halts.next_timeout())
             .chain(self.orders.next_timeout())
             .chain(self.awaited.next)
+            .chain(self.client.next)
+            .chain(self.lineage.next)
+            .chain(self.handover.next_timeout())
             .chain(self.observer.as_ref().map(|observer| observer.next))
             .min()
     }
@@ -137,6 +143,9 @@ impl Parts<'_> {
                 self.handle_estimate(from, wire::decode_extension(frame, limit)?, cx)
             }
             Some(super::halts::KIND) => self.handle_halts(from, wire::decode_extension(frame, limit)?, cx),
+            Some(super::handover::KIND) => {
+                self.handle_handover(from, wire::decode_extension(frame, limit)?, cx)
+            }
             _ => return Err(FrameError::Damaged),
         }
         Ok(())
@@ -166,6 +175,7 @@ impl Parts<'_> {
         self.step_prices(cx);
         self.step_top_ups(cx);
         self.step_orders(cx);
+        self.step_handover(cx);
         self.step_store(cx);
         self.step_movement(cx);
         self.send_briefings(cx);

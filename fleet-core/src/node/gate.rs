@@ -50,6 +50,8 @@ pub(super) struct Gate {
     process: Option<u64>,
     /// Whether it takes part.
     pub(super) inside: bool,
+    /// Whether it must not even ask, because it lacks the [identity](super::identity) of the fleet around it.
+    pub(super) is_barred: bool,
     /// Whether it stood still for so long that another process may have taken its place, and nobody has said yet that
     /// none has; and how many robots there were.
     unsure: Option<usize>,
@@ -103,6 +105,7 @@ impl Gate {
         Gate {
             process: None,
             inside: true,
+            is_barred: false,
             unsure: None,
             stale_until: Time::ZERO,
             heard: None,
@@ -130,10 +133,18 @@ impl Gate {
     }
 
     /// Of one that asks, and perhaps knows nothing of its fleet.
-    pub(super) const fn closed(process: u64, is_newcomer: bool) -> Self {
+    const fn closed(process: u64, is_newcomer: bool) -> Self {
         let mut gate = Gate::open();
         (gate.process, gate.inside, gate.is_newcomer) = (Some(process), false, is_newcomer);
         gate
+    }
+
+    /// Makes it ask.
+    pub(super) fn close(&mut self, process: u64, is_newcomer: bool) {
+        *self = Gate {
+            is_barred: self.is_barred,
+            ..Gate::closed(process, is_newcomer)
+        };
     }
 
     /// Whether the process asks the others.
@@ -142,7 +153,6 @@ impl Gate {
     }
 
     /// The number of the process.
-    #[cfg(feature = "sim")]
     pub(super) const fn process(&self) -> Option<u64> {
         self.process
     }
@@ -174,6 +184,18 @@ impl Gate {
         (self.unsure, self.next, self.left) = (None, now, Some(now));
     }
 
+    pub(super) fn bar(&mut self, now: Time) {
+        self.is_barred = true;
+        self.objected.get_or_insert(now);
+    }
+
+    /// It may ask again. Nobody has heard it meanwhile, so the others get their whole time to answer.
+    pub(super) fn lift_bar(&mut self, now: Time) {
+        (self.is_barred, self.next) = (false, now);
+        (self.begun, self.calm, self.objected, self.told) = (None, None, None, None);
+        self.answers.clear();
+    }
+
     /// It asks the others, `robots` among them, whether it still has its place.
     pub(super) fn ask_again(&mut self, now: Time, robots: usize, config: &Config) {
         self.answered.extend(self.heard(config));
@@ -202,7 +224,7 @@ impl Gate {
     }
 
     pub(super) fn next_timeout(&self) -> Option<Time> {
-        self.asks().then_some(self.next)
+        (self.asks() && !self.is_barred).then_some(self.next)
     }
 
     /// The first number of this process's heartbeats: so witnesses tell its heartbeats from those of another process

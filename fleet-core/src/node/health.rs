@@ -7,6 +7,11 @@ use crate::time::Time;
 use crate::travel::Travel;
 
 impl Node {
+    /// The robot loop has a body that does not say whether it stops by itself.
+    pub(crate) fn warn_of_watchdog(&mut self) {
+        self.out.event(crate::output::Event::WatchdogAssumed);
+    }
+
     /// Sets what the robot must not do because of its [health](crate::health). `Restriction::default()` lifts that.
     ///
     /// The robot hands over the forbidden tasks at once, with [`Event::Stop`](crate::Event::Stop) for its current task.

@@ -3,12 +3,11 @@
 use super::introduce::Form;
 use super::link::pieces;
 use super::recording::Input;
-use super::{Node, observer, requests, short_introduction, succession};
+use super::{Node, identity, observer, requests, short_introduction, succession};
 use crate::ids::NodeId;
 use crate::message::{Between, Heartbeat, Message};
 use crate::output::Output;
 use crate::stop_result::StopResult;
-
 use crate::time::Time;
 use crate::travel::Travel;
 use crate::wire::{self, FrameError};
@@ -52,7 +51,14 @@ impl Node {
         frame: &[u8],
         travel: &mut dyn Travel,
     ) -> Result<(), FrameError> {
-        let limit = self.config.limits.message();
+        let (limit, (tag, frame)) = (self.config.limits.message(), wire::untagged(frame));
+        if wire::extension(frame) == Some(identity::KIND) {
+            self.handle_identity(now, from, wire::decode_extension(frame, limit)?, travel);
+            return Ok(());
+        }
+        if !self.is_of_own_fleet(now, from, tag) || (tag.is_some() && frame.is_empty()) {
+            return Ok(());
+        }
         match wire::extension(frame) {
             None => {
                 let (message, results) = wire::decode_with_results(frame, limit)?;
@@ -64,7 +70,7 @@ impl Node {
                 self.introduced_shortly(now, from, wire::decode_extension(frame, limit)?, travel);
             }
             Some(succession::KIND) => {
-                self.handle_succession(now, from, wire::decode_extension(frame, limit)?)
+                self.handle_succession(now, (from, tag.is_some()), wire::decode_extension(frame, limit)?)
             }
             Some(_) if !self.is_admitted() => {}
             Some(requests::KIND) => {
@@ -107,6 +113,7 @@ impl Node {
     /// Runs the parts that need the whole node, because they change its settings or give it orders.
     fn finish_input(&mut self, now: Time, travel: &mut dyn Travel) {
         self.see_congestion(now);
+        self.step_identity(now, travel);
         self.step_succession(now, travel);
         self.step_absences(now, travel);
         self.submit_found(now);

@@ -33,8 +33,10 @@ mod extensions;
 mod follow;
 mod gate;
 pub(crate) mod halts;
+pub(crate) mod handover;
 mod health;
 mod hearing;
+pub(crate) mod identity;
 mod input;
 mod introduce;
 mod jobs;
@@ -287,6 +289,7 @@ impl Node {
     ) -> Result<Self, EntryError> {
         let mut entries = Entry::decode_all(entries, self.id)?;
         self.note(|| Input::Memory(entries.iter().map(Entry::encode).collect()));
+        self.extensions.rotation.no_vote_since = succession::recover_abstention(&mut entries);
         // That it was started is no memory of what it has promised.
         let started = entries.extract_if(.., |entry| matches!(entry, Entry::Started(_)));
         let started = started.filter_map(|entry| match entry {
@@ -297,6 +300,8 @@ impl Node {
             self.count_from(last.saturating_add(1));
         }
         Entry::remove_dropped(&mut entries, self.id);
+        self.recover_identity(&mut entries);
+        self.extensions.handover.recover(&mut entries);
         self.recover_seat(&mut entries);
         self.extensions.recover(&mut entries);
         if self.coordinator.is_none() && self.extensions.rotation.edition.is_some() {
@@ -326,7 +331,11 @@ impl Node {
         let of_robot = self.robot.iter().flat_map(RobotRole::memory);
         let edition = self.extensions.rotation.edition.clone().map(Entry::Witnesses);
         let rest = of_witness.chain(of_robot).chain(self.extensions.memory());
-        let entries = started.into_iter().chain(edition);
+        let entries = started
+            .into_iter()
+            .chain(self.extensions.lineage.memory())
+            .chain(self.extensions.rotation.no_vote_since.map(Entry::NoVoteSince))
+            .chain(edition);
         entries
             .chain(rest.filter(|_| !self.is_observer()))
             .map(|entry| entry.encode())

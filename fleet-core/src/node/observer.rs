@@ -15,7 +15,7 @@ use crate::ledger::{Entry, commitment};
 use crate::message::{KINDS, Message};
 use crate::output::{Event, Output, Outside};
 use crate::sorted::{SortedMap, SortedSet};
-use crate::store::Summary;
+use crate::store::{HALTS, Summary};
 use crate::strategy::Coordinator;
 use crate::time::Time;
 use crate::transport::{Class, Destination};
@@ -34,8 +34,9 @@ const PASSED_ON: [u8; 5] = [
     commitment::KIND,
 ];
 /// The frames that an observer sends, beside its introductions and what it asks of the records.
-const SENT: [u8; 4] = [
+const SENT: [u8; 5] = [
     KIND,
+    super::identity::KIND,
     super::requests::KIND,
     super::succession::KIND,
     super::short_introduction::KIND,
@@ -65,6 +66,8 @@ pub(super) struct Observer {
     strangers: SortedSet<RobotId>,
     /// When it last had a leader.
     led: Option<Time>,
+    /// The leader from which it has its halts, and under which edition.
+    source: Option<(NodeId, u32)>,
     is_refused: bool,
 }
 
@@ -74,7 +77,10 @@ pub(super) type Observers = SortedMap<NodeId, (Time, bool)>;
 /// Whether an observer lets this output out.
 pub(super) fn may_leave(output: &Output) -> bool {
     match output {
-        Output::Store(entry) => matches!(entry, Entry::Started(_) | Entry::Witnesses(_)),
+        Output::Store(entry) => matches!(
+            entry,
+            Entry::Started(_) | Entry::Witnesses(_) | Entry::Fleet(_) | Entry::Unseated
+        ),
         Output::Send(outgoing) => match wire::extension(&outgoing.frame) {
             Some(kind) => SENT.contains(&kind),
             None => {
@@ -126,6 +132,9 @@ impl Parts<'_> {
     /// A witness passes on a robot's message. An observer notes whether it knows the robot.
     pub(super) fn pass_on_message(&mut self, from: NodeId, message: &Message, cx: &mut Context<'_>) {
         if let (Some(observer), Message::Heartbeat(beat)) = (&mut self.extensions.observer, message) {
+            if let Some(own) = self.coordinator.as_mut() {
+                own.members_mut().forget_start(from.robot(), beat);
+            }
             let member = self.coordinator.as_ref().and_then(|own| own.member(from.robot()));
             let has_room = observer.strangers.len() < cx.config.limits.batch;
             if has_room && member.is_none_or(|member| member.boot() < beat.boot) {
@@ -163,6 +172,16 @@ impl Parts<'_> {
             *self.coordinator = Some(Coordinator::new(self.id, self.boot, cx.config));
         }
         observer.led = leader.map(|_| now).or(observer.led);
+        // The former leader may have led a minority, and have had halts that the fleet lacks.
+        if let Some(source) = leader.zip(Some(cx.config.edition))
+            && observer
+                .source
+                .replace(source)
+                .is_some_and(|former| former != source)
+        {
+            self.extensions.store.forget(HALTS);
+            self.extensions.halts = Default::default();
+        }
         for witness in cx.config.quorum().all() {
             let details = (Some(*witness) == leader).then(|| Details {
                 documents: self.extensions.store.summary(),

@@ -39,7 +39,7 @@ impl Node {
     pub fn poll_timeout(&self) -> Option<Time> {
         let gate = self.gate.next_timeout();
         if !self.takes_part() {
-            return gate;
+            return gate.into_iter().chain(self.extensions.lineage.next).min();
         }
         let robot = self.robot.as_ref().map(|robot| robot.next_timeout(&self.config));
         if self.gate.is_unsure() {

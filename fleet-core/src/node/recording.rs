@@ -73,6 +73,7 @@ pub(super) enum Input<'a> {
     Disk { is_slow: bool, fails: bool },
     JobTaken,
     JobDone(Time, u64),
+    RequireFounding,
 }
 
 /// The inputs of a coordinator between two calls of [`Node::take_recording`], with a checksum of its decisions.

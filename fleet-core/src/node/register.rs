@@ -163,6 +163,16 @@ impl Register {
             })
     }
 
+    /// For an observer, which may remember a restart count that the whole fleet has forgotten overnight.
+    pub(super) fn forget_if_gone(&mut self, node: NodeId, now: Time, config: &Config) {
+        if self
+            .get(node)
+            .is_some_and(|known| now.since(known.heard) > config.lease.guard())
+        {
+            self.0.remove(&node);
+        }
+    }
+
     /// Whether `message` is from the process that works under the sender's name.
     pub(super) fn pass(&mut self, from: NodeId, message: &Message, now: Time, config: &Config) -> Passage {
         let (boot, ask) = match message {

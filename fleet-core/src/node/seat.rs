@@ -39,14 +39,20 @@ impl Node {
 
     /// Goes by a later edition on which the fleet has agreed, and writes that down.
     pub(super) fn take_edition(&mut self, edition: Edition, now: Time) {
-        let mut config = self.config.clone();
-        config.set_witnesses(&edition);
-        let makes_observer_vote = self.extensions.observer.is_some() && edition.names(self.id);
-        if edition.number <= self.config.edition || config.check().is_err() || makes_observer_vote {
+        // An edition that the node has taken from the settings of a witness lacks the offer.
+        if let Some(known) = &mut self.extensions.rotation.edition
+            && known.number == edition.number
+        {
+            known.offered_boot = known.offered_boot.or(edition.offered_boot);
+        }
+        if edition.number <= self.config.edition || !self.fits_edition(&edition) {
             return;
         }
-        self.out.store(Entry::Witnesses(edition.clone()));
         let was_witness = self.config.is_witness(self.id);
+        if was_witness && !edition.names(self.id) {
+            self.pack_parcels();
+        }
+        self.out.store(Entry::Witnesses(edition.clone()));
         self.go_by(&edition, edition.offered_boot == Some(self.boot), now);
         if was_witness && !edition.names(self.id) {
             self.give_up_seat();
@@ -54,6 +60,36 @@ impl Node {
         }
         self.out.event(Event::Witnesses(edition.clone()));
         self.extensions.rotation.note_edition(edition, now);
+    }
+
+    /// Whether the node's settings are valid with these witnesses, and give no vote to an observer.
+    pub(super) fn fits_edition(&self, edition: &Edition) -> bool {
+        let mut config = self.config.clone();
+        config.set_witnesses(edition);
+        config.check().is_ok() && !(self.is_observer() && edition.names(self.id))
+    }
+
+    /// Goes by the `edition` of a fleet that is new to this node, whatever its number is. If that gives the node a seat, it lacks
+    /// its memory, unless it `is_founder` and so knows that there is none.
+    pub(super) fn begin_under(&mut self, edition: Edition, is_founder: bool, now: Time) {
+        self.give_up_seat();
+        if edition != self.config.witness_set() || self.extensions.rotation.edition.is_some() {
+            self.out.store(Entry::Witnesses(edition.clone()));
+            self.out.event(Event::Witnesses(edition.clone()));
+            self.extensions.rotation.note_edition(edition.clone(), now);
+        }
+        self.go_by(&edition, false, now);
+        if self.is_observer() {
+            (self.extensions.store, self.extensions.halts, self.gate.register) = Default::default();
+            self.coordinator = Some(Coordinator::new(self.id, self.boot, &self.config));
+        } else if edition.names(self.id) {
+            self.take_seat(false);
+        }
+        if let Some(coordinator) = self.coordinator.as_mut().filter(|_| is_founder) {
+            self.out.store(Entry::Regained);
+            coordinator.recover(alloc::vec![Entry::Regained], &self.config);
+            self.remembers = true;
+        }
     }
 
     /// The node has just taken over the settings of a witness, whose set may be older than the one that it had `before`.
@@ -70,16 +106,22 @@ impl Node {
         let (me, mut is_witness) = (self.id, self.config.is_witness(self.id));
         let (mut kept, mut latest) = (Vec::with_capacity(entries.len()), None);
         for entry in entries.drain(..) {
-            let Entry::Witnesses(edition) = entry else {
-                kept.push(entry);
-                continue;
+            let (is_void, edition) = match entry {
+                Entry::Witnesses(edition) => (is_witness != edition.names(me), Some(edition)),
+                Entry::Unseated => (true, None),
+                entry => {
+                    kept.push(entry);
+                    continue;
+                }
             };
-            if is_witness != edition.names(me) {
-                is_witness = !is_witness;
+            if is_void {
+                is_witness = edition
+                    .as_ref()
+                    .map_or(self.config.is_witness(me), |it| it.names(me));
                 kept.retain(|entry| is_of_robot(entry, me));
                 kept.extend(is_witness.then_some(Entry::Lost));
             }
-            latest = Some(edition);
+            latest = edition;
         }
         *entries = kept;
         let Some(edition) = latest.filter(|edition| edition.number >= self.config.edition) else {
@@ -98,10 +140,9 @@ impl Node {
         let mut config = self.config.clone();
         config.strategy = self.regime.strategy;
         let mut coordinator = Coordinator::new(self.id, self.boot, &config);
+        coordinator.forget();
         if is_newcomer {
-            coordinator.begin_as_newcomer();
-        } else {
-            coordinator.forget();
+            coordinator.note_newcomer();
         }
         (self.coordinator, self.remembers) = (Some(coordinator), false);
         self.extensions.resources.forget_as_witness();

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use crate::action::Action;
 use crate::agreement::encode;
 use crate::halt::{Halt, HaltId, Resume};
-use crate::ids::{RobotId, TaskId, scramble, scramble_bytes};
+use crate::ids::{NodeId, RobotId, TaskId, scramble, scramble_bytes};
 use crate::message::Drain;
 use crate::movement::FloorOrder;
 use crate::place::Place;
@@ -60,6 +60,17 @@ pub enum Command {
     /// Says that the [doubted poses](crate::Condition::DoubtedPose) of these robots are right, and waits until they have
     /// heard that. `None` stands for all robots with such a pose.
     ConfirmPoses(Option<Vec<RobotId>>),
+    /// Founds a fleet that [waits for that](crate::Node::require_founding). Give it to any node, as the only command of its
+    /// order. Most of the first witnesses must run, and no node in reach may have the journal of a fleet. The outcome's robots
+    /// are the witnesses.
+    Found,
+    /// Lets a fleet go on that has lost the majority of its witnesses for good, from the memory of this witness and of the
+    /// others that still have theirs. Give it to any node, as the only command of its order.
+    ///
+    /// Running robots take the other seats. What only the lost witnesses knew is lost: accepted tasks, the ends of tasks,
+    /// halts, loads and granted floor. So the fleet begins with a locked halt. The outcome has that halt, and its robots are
+    /// the new witnesses. The former ones are [kept out](crate::output::Outside::Superseded) when they meet the fleet.
+    Recover(NodeId),
 }
 
 /// Which stranded load is to be put down, and where.
@@ -106,7 +117,8 @@ pub struct Order {
     /// [`Progress::is_repeated`](super::Progress::is_repeated).
     pub attempt: u32,
     /// The halts that were there before the first try. The order ends no others, however late it arrives. Without this list,
-    /// those count that are there when it first reaches the witness that stores its receipt.
+    /// [`send_order`](crate::Node::send_order) finds them out. At a witness, those count that are there when the order first
+    /// reaches the one that stores its receipt.
     pub seen: Option<Vec<HaltId>>,
     /// Whether the id is new, so that no earlier attempt can have [`seen`](Self::seen) other halts. Then an order that ends
     /// halts needs no majority.
@@ -116,6 +128,9 @@ pub struct Order {
     pub marker: Option<u64>,
     /// Whether a halt may have overtaken this order. Then it cannot end one whose marker has not come.
     pub is_slow: bool,
+    /// Whether a robot has sent the order to this witness.
+    #[serde(skip)]
+    pub(crate) is_of_robot: bool,
 }
 
 /// Which witness carries an order out, and when.
@@ -146,6 +161,12 @@ impl Order {
         self.commands
             .iter()
             .any(|it| matches!(it, Command::Application { .. }))
+    }
+
+    /// Whether it may end halts that it does not name.
+    pub(crate) fn is_sweeping(&self) -> bool {
+        let sweeps = |command: &Command| matches!(command, Command::Resume(resume) if resume.is_sweeping());
+        self.commands.iter().any(sweeps)
     }
 
     pub(crate) fn mode(&self) -> Mode {
@@ -189,6 +210,7 @@ impl Order {
             Command::Charge(_) => 8,
             Command::Free(..) => 9,
             Command::ConfirmPoses(_) => 10,
+            Command::Found | Command::Recover(_) => 11,
             Command::Application { kind, .. } => 256 + u16::from(*kind),
         })
     }
@@ -208,7 +230,10 @@ impl Order {
     /// Whether a repetition could undo what has made robots or tasks stand.
     pub(crate) fn releases(&self) -> bool {
         self.commands.iter().any(|command| match command {
-            Command::Halt(_) | Command::Floor(FloorOrder::Close(_)) => false,
+            Command::Halt(_)
+            | Command::Floor(FloorOrder::Close(_))
+            | Command::Found
+            | Command::Recover(_) => false,
             Command::Submit(_) | Command::Cancel(_) | Command::Change(..) | Command::Charge(_) => false,
             Command::Resume(_) | Command::Floor(_) | Command::Reopen(_) | Command::Free(..) => true,
             Command::Clear(..) | Command::Deliver(..) | Command::Unload(_) | Command::ConfirmPoses(_) => true,

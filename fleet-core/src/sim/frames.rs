@@ -8,13 +8,19 @@ use crate::ledger::change::{self, ChangeMessage};
 use crate::ledger::commitment::{self, CommitmentMessage};
 use crate::message::Message;
 use crate::node::link::pieces;
-use crate::node::{charge, halts, observer, requests, succession};
+use crate::node::{charge, halts, handover, identity, observer, requests, succession};
 use crate::wire::{self, FrameError};
 use crate::{movement, resource, rollout, store};
 
 /// Returns what `frame` holds, or why it cannot be read. The text is for people, and may change with any version.
 pub fn describe_frame(frame: &[u8]) -> String {
+    let frame = match wire::untagged(frame) {
+        (Some(_), []) => frame,
+        (_, untagged) => untagged,
+    };
     let text = match wire::extension(frame) {
+        Some(identity::KIND) => extension::<identity::IdentityMessage>(frame),
+        Some(handover::KIND) => extension::<handover::HandoverMessage>(frame),
         Some(store::KIND) => extension::<store::StoreMessage>(frame),
         Some(resource::KIND) => extension::<(u32, resource::Message)>(frame),
         Some(resource::PRESENCE_KIND) => extension::<resource::PresenceMessage>(frame),

@@ -38,6 +38,7 @@ pub(super) struct Program {
     pub(super) pricing: Option<Arc<dyn Pricing>>,
     pub(super) rules: Option<Rules>,
     pub(super) succession: Option<Succession>,
+    pub(super) requires_founding: bool,
     pub(super) cut_off: CutOff,
     pub(super) rights: Rights,
 }
@@ -51,6 +52,9 @@ impl Program {
         }
         if let Some(rules) = &self.succession {
             node.manage_witnesses(rules.clone());
+        }
+        if self.requires_founding {
+            node.require_founding();
         }
         let may_control = self.succession.is_some() || node.config().is_witness(node.id());
         match &self.rules {
@@ -87,7 +91,9 @@ pub(super) struct Slot {
     /// What it was sent while its process stands still, if it does.
     pub(super) asleep: Option<Vec<(NodeId, Arc<[u8]>)>>,
     journal: Option<Journal<MemoryStorage>>,
-    /// Whether that is a copy, if people have copied or trusted it since the last start.
+    /// What the next start without its memory finds in place of an empty journal.
+    pub(super) next_folder: Option<Vec<ledger::Entry>>,
+    /// Whether the journal is a copy, if people have copied or trusted it since the last start.
     copied: Option<bool>,
     /// How long it was when it was last looked through.
     looked_at: u64,
@@ -113,6 +119,7 @@ impl Slot {
             calendar: Time::NEVER,
             asleep: None,
             journal: journals.then(empty_journal).flatten(),
+            next_folder: None,
             copied: None,
             looked_at: 0,
             failing: None,
@@ -225,6 +232,7 @@ impl Slot {
         let id = self.node.id();
         let node = match self.body_robot() {
             Some(robot) => Node::robot(config.clone(), robot, self.boot)?,
+            None if self.node.is_observer() => Node::observer(config.clone(), id, self.boot)?,
             None => Node::coordinator(config.clone(), id, self.boot)?,
         };
         let Some(journal) = self.journal.take() else {
@@ -234,15 +242,22 @@ impl Slot {
         storage.crash(0);
         storage.set_capacity(None);
         let storage = if memory { storage } else { MemoryStorage::new() };
-        let (journal, recovered) = Journal::open(storage).expect("a journal that only lost its tail");
+        let (mut journal, recovered) = Journal::open(storage).expect("a journal that only lost its tail");
+        let entries = match memory {
+            true => Some(recovered.entries),
+            false => self.next_folder.take().map(|entries| {
+                let entries = Vec::from_iter(entries.iter().map(ledger::Entry::encode));
+                journal
+                    .compact(entries.iter().cloned())
+                    .expect("room for a few entries");
+                entries
+            }),
+        };
         self.journal = Some(journal);
-        if memory {
-            Ok(node
-                .with_memory(recovered.entries)
-                .expect("entries of this library"))
-        } else {
-            Ok(node)
-        }
+        Ok(match entries {
+            Some(entries) => node.with_memory(entries).expect("entries of this library"),
+            None => node,
+        })
     }
 
     fn body_robot(&self) -> Option<Robot> {

@@ -233,7 +233,7 @@ impl Sim {
         Ok(sim)
     }
 
-    fn add(&mut self, node: Node, body: Option<Piloted>, clocks: &BTreeMap<NodeId, Clock>) {
+    pub(super) fn add(&mut self, node: Node, body: Option<Piloted>, clocks: &BTreeMap<NodeId, Clock>) {
         let (slot, id) = (self.slots.len(), node.id());
         self.index.insert(id, slot);
         self.network.join(id);

@@ -55,10 +55,12 @@ pub(crate) const RECEIPTS: &str = "fleet-core/receipts";
 pub(crate) const WITNESSES: &str = "fleet-core/witnesses";
 /// The document with the witnesses that [stay away](crate::ledger::absence).
 pub(crate) const ABSENCES: &str = "fleet-core/absences";
+/// The document with the [identity](crate::Identity) of a fleet that has started by itself.
+pub(crate) const IDENTITY: &str = "fleet-core/identity";
 /// The kind of the store's frames.
 pub(crate) const KIND: u8 = 65;
 /// The node's own documents change often, so no event tells of them. They do not count towards [`MAX_DOCUMENTS`].
-const OWN: [&[&str]; 2] = [&FLOOR, &[HALTS, RECEIPTS, WITNESSES, ABSENCES]];
+const OWN: [&[&str]; 2] = [&FLOOR, &[HALTS, RECEIPTS, WITNESSES, ABSENCES, IDENTITY]];
 /// Several witnesses can each create a last document at the same time, so a node has room for more than the limit.
 const ROOM: usize = 2 * MAX_DOCUMENTS;
 
@@ -159,6 +161,11 @@ impl Store {
     pub(crate) fn retire(&mut self) {
         self.registers.retain(|name, _| is_kept_by_robots(name));
         self.peers = sync::Peers::default();
+    }
+
+    /// An observer drops its copy of a document, to get that of another witness.
+    pub(crate) fn forget(&mut self, name: &str) {
+        self.registers.remove(name);
     }
 
     pub(crate) fn next_timeout(&self) -> Option<Time> {

@@ -6,9 +6,7 @@ use fleet_core::orders::{Command, Order, Rights, Stage};
 use fleet_core::output::Outside;
 use fleet_core::{Euclidean, Event, Phase, RobotId, SubmitError, TaskId};
 
-use super::rig::{Fleet, submit, task};
-
-const LAPTOP: u128 = 100;
+use super::rig::{Fleet, LAPTOP, submit, task};
 
 fn phase(fleet: &mut Fleet, task: u128) -> Option<Phase> {
     let record = fleet.node(LAPTOP).record(TaskId::from_u128(task));

@@ -12,6 +12,8 @@ use fleet_core::{
 use fleet_core::{RobotSpec, Stop, Strategy, Succession, Task, TaskId, TaskSpec, Time};
 
 const TICK: Duration = Duration::from_millis(50);
+/// The number of an observer.
+pub(super) const LAPTOP: u128 = 100;
 
 pub(super) const fn id(k: u128) -> NodeId {
     NodeId::from_u128(k)
@@ -108,6 +110,7 @@ pub(super) struct Fleet {
     pub(super) now: Time,
     pub(super) config: Config,
     pub(super) succession: Option<Succession>,
+    pub(super) requires_founding: bool,
     pub(super) rights: Rights,
     pub(super) asks: bool,
     pub(super) is_linked: Box<dyn Fn(u128, u128) -> bool>,
@@ -116,7 +119,8 @@ pub(super) struct Fleet {
     pub(super) events: Vec<(u128, Event)>,
     pub(super) sent: Vec<(u128, Outgoing)>,
     nodes: BTreeMap<u128, Node>,
-    journals: BTreeMap<u128, (u32, Vec<Vec<u8>>)>,
+    /// The restart count and the entries of each node.
+    pub(super) journals: BTreeMap<u128, (u32, Vec<Vec<u8>>)>,
     work: BTreeMap<u128, (TaskId, Time)>,
 }
 
@@ -126,6 +130,7 @@ impl Fleet {
             now: Time::ZERO,
             config: config(),
             succession: Some(Succession::default()),
+            requires_founding: false,
             rights: Rights::all(),
             asks: true,
             is_linked: Box::new(|_, _| true),
@@ -161,6 +166,9 @@ impl Fleet {
         self.succession
             .iter()
             .for_each(|rules| node.manage_witnesses(rules.clone()));
+        if self.requires_founding {
+            node.require_founding();
+        }
         self.nodes.insert(k, node);
     }
 

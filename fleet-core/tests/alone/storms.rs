@@ -45,9 +45,19 @@ fn the_promises_hold_while_witnesses_are_replaced() {
 }
 
 #[test]
-fn a_leader_that_changes_the_set_without_a_vote_is_found_out() {
-    plant(Some(Bug::EditionWithoutVote));
-    let broken = (0..300).find_map(|seed| of_tasks(seed).run(&mut ()).violation);
-    plant(None);
-    assert!(broken.is_some());
+fn the_planted_bugs_are_found() {
+    for bug in Bug::OF_SUCCESSION {
+        plant(Some(*bug));
+        let broken = (0..300).find_map(|seed| match bug {
+            Bug::NoHandover => {
+                HaltStorm::draw(seed, scale(seed))
+                    .replacing_witnesses()
+                    .run(&mut ())
+                    .violation
+            }
+            _ => of_tasks(seed).run(&mut ()).violation,
+        });
+        plant(None);
+        assert!(broken.is_some(), "{bug:?}");
+    }
 }

@@ -229,12 +229,45 @@ fn a_majority_that_is_lost_at_once_needs_a_person_and_the_fleet_says_so() {
 }
 
 #[test]
-fn a_successor_that_restarts_before_it_has_learnt_needs_all_others_and_the_fleet_says_so() {
+fn a_successor_that_restarts_before_it_has_learnt_needs_no_lost_witness() {
+    for (knows_its_seat, is_compacted, pause) in [
+        (true, false, 0),
+        (true, true, 40),
+        (false, false, 0),
+        (false, true, 40),
+    ] {
+        let mut fleet = Fleet::new().with_robots(5);
+        fleet.run(15);
+        fleet.is_linked = Box::new(move |from, to| knows_its_seat || to != 4 || from == 4);
+        fleet.node(1).hand_over();
+        let has_begun = |node: &mut Node, _| (node.config().edition == 2).then_some(());
+        fleet.ask(if knows_its_seat { 4 } else { 1 }, has_begun).unwrap();
+        assert_eq!(fleet.witnesses(1), [1, 2, 3, 4]);
+        if is_compacted {
+            fleet.compact(4);
+        }
+        fleet.kill(3);
+        fleet.kill(4);
+        fleet.is_linked = Box::new(|_, _| true);
+        fleet.run(pause);
+        fleet.start(4);
+        fleet.run(80);
+        assert!(
+            !fleet.witnesses(5).contains(&3),
+            "{knows_its_seat}, {is_compacted}, {pause}"
+        );
+        assert!(fleet.does_task(5, 1));
+    }
+}
+
+#[test]
+fn a_successor_that_loses_its_journal_before_it_has_learnt_needs_all_others_and_the_fleet_says_so() {
     let mut fleet = Fleet::new().with_robots(5);
     fleet.node(1).hand_over();
     let has_begun = |node: &mut Node, _| (node.config().edition == 2).then_some(());
     fleet.ask(1, has_begun).unwrap();
     fleet.kill(3);
+    fleet.wipe(4);
     fleet.start(4);
     fleet.run(60);
     assert!(fleet.events.contains(&(2, Event::MajorityLost(vec![id(3)]))));

@@ -1,11 +1,12 @@
 //! The calls about halts.
 
 use alloc::vec::Vec;
+use core::time::Duration;
 
 use super::commands::flags_as_halts;
 use super::message::{Cover, SETTING, listed};
 use crate::agreement::{decode, encode};
-use crate::halt::{Halt, Resume};
+use crate::halt::{Halt, HaltId, Resume};
 use crate::ids::{NodeId, RobotId};
 use crate::membership::HaltState;
 use crate::message::{Introduction, Setting};
@@ -94,6 +95,17 @@ impl Node {
         halts.extend(table.in_force().cloned());
         halts.order_by_key(|halt| (halt.since(), halt.id()));
         halts
+    }
+
+    /// Returns the halts in force, each with the time for which this witness has known it.
+    pub(in crate::node) fn ages_of_halts(&self, now: Time) -> Vec<(HaltId, Duration)> {
+        let (known_since, utc) = (&self.extensions.halts.known_since, self.calendar.at(now).utc);
+        let age = |halt: &Halt| match known_since.get(&halt.id()) {
+            Some(since) => now.since(*since),
+            // A flag has no record, but its number is the time of its order.
+            None => halt.since().map_or(Duration::MAX, |since| utc.since(since)),
+        };
+        self.halts().iter().map(|halt| (halt.id(), age(halt))).collect()
     }
 
     /// The robot loop says whether the body stands. `None` if the body cannot say that.

@@ -9,7 +9,6 @@ use crate::node::Parts;
 use crate::orders::{Outcome, Refusal};
 use crate::planted::{self, Bug};
 use crate::sorted::SortedSet;
-use crate::store;
 use crate::strategy::Coordinator;
 
 /// The flags that are set, and stand for no halt of the `table`.
@@ -22,11 +21,11 @@ pub(super) fn flags_as_halts(coordinator: Option<&Coordinator>, table: &Table) -
 }
 
 impl Parts<'_> {
-    /// Adds a halt, under a name that follows from `seed`.
+    /// Adds a halt, under a name that follows from `seed`, if it fits into a document with this `room`.
     pub(in crate::node) fn add_halt(
         &mut self,
         halt: &Halt,
-        seed: u64,
+        (seed, room): (u64, usize),
         outcome: &mut Outcome,
         cx: &mut Context<'_>,
     ) -> Result<(), Refusal> {
@@ -49,7 +48,7 @@ impl Parts<'_> {
             return Err(Refusal::NoRobot);
         }
         outcome.robots.extend(&robots);
-        if table.has_room_for(&halt, store::room(cx.config)) {
+        if table.has_room_for(&halt, room) {
             table.add(halt.clone());
             outcome.given = table.get(id).cloned();
             // This witness may not have heard them yet.

@@ -17,9 +17,10 @@ use alloc::vec::Vec;
 pub(crate) use self::message::{HaltMessage, KIND};
 use super::Parts;
 use crate::context::Context;
-use crate::halt::Table;
+use crate::halt::{HaltId, Table};
 use crate::ids::{NodeId, RobotId};
 use crate::ledger::{DocumentChange, Entry, Stamp};
+use crate::sorted::SortedMap;
 use crate::store::{self, HALTS, Store};
 use crate::time::Time;
 
@@ -28,6 +29,8 @@ pub(super) struct Halts {
     pub(super) table: Table,
     /// Of the latest version of the document that the table includes.
     stamp: Stamp,
+    /// Since when this process knows each halt in force.
+    known_since: SortedMap<HaltId, Time>,
     reporter: robot::Reporter,
     robots: witness::Robots,
 }
@@ -57,6 +60,15 @@ impl Halts {
             .unwrap_or_default();
     }
 
+    fn note_times(&mut self, now: Time) {
+        let since = |id| self.known_since.get(&id).copied().unwrap_or(now);
+        self.known_since = self
+            .table
+            .in_force()
+            .map(|halt| (halt.id(), since(halt.id())))
+            .collect();
+    }
+
     pub(super) fn next_timeout(&self) -> Option<Time> {
         self.reporter.next.into_iter().chain(self.robots.next).min()
     }
@@ -83,6 +95,7 @@ impl Parts<'_> {
         }
         if self.extensions.halts.table.take_change() || has_changed {
             self.store_halts(cx);
+            self.extensions.halts.note_times(cx.now.time);
             if let Some(robot) = self.robot {
                 robot.obey_records(self.extensions.halts.table.covers(self.id.robot()), cx);
             }

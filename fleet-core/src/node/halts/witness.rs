@@ -152,6 +152,10 @@ impl Parts<'_> {
 
     /// Sets the flag of `robot` if an earlier build needs that, and clears one whose halts have ended.
     fn follow_with_flag(&mut self, robot: RobotId, cx: &mut Context<'_>) {
+        if self.extensions.observer.is_some() {
+            return;
+        }
+
         let (halts, Some(coordinator)) = (&mut self.extensions.halts, self.coordinator.as_mut()) else {
             return;
         };

@@ -4,8 +4,8 @@
 mod congestion;
 pub(crate) mod pieces;
 
-use super::Node;
 use super::recording::Input;
+use super::{Node, identity};
 use crate::bandwidth::Traffic;
 use crate::config::Limits;
 use crate::features::Features;
@@ -69,11 +69,16 @@ impl Node {
             if self.extensions.observer.is_some() && !super::observer::may_leave(&output) {
                 continue;
             }
-            let Output::Send(outgoing) = output else {
+            let Output::Send(mut outgoing) = output else {
                 return Some(output);
             };
-            if self.is_needless(&outgoing) || !self.limiter.admits(&outgoing) {
+            let is_about_identity = wire::extension(&outgoing.frame) == Some(identity::KIND);
+            let is_barred = self.gate.is_barred && !is_about_identity;
+            if is_barred || self.is_needless(&outgoing) || !self.limiter.admits(&outgoing) {
                 continue;
+            }
+            if !is_about_identity && let Some(tag) = self.tag_for(&outgoing) {
+                outgoing.frame = identity::tagged(tag, &outgoing.frame);
             }
             let longest = self
                 .config

@@ -18,6 +18,7 @@ use crate::orders::receipts::KEPT;
 use crate::orders::{Command, Order, Refusal, Stage};
 use crate::resource::FreeError;
 use crate::sorted::SortedSet;
+use crate::store;
 use crate::travel::PlaceError;
 
 /// How long a marker may take. It can be lost.
@@ -33,13 +34,18 @@ pub(super) fn carry_out(
     let leads = turn.leads() && turn.node.is_ready();
     let mut commands = order.commands.iter().zip(0..);
     let result = commands.try_for_each(|(command, index)| match command {
-        Command::Halt(new) => halt(new, pending.seed ^ index, order.marker, effect, turn),
+        Command::Halt(new) => halt(new, pending.seed ^ index, order, effect, turn),
         Command::Resume(ends) => resume(ends, pending, order.is_slow, effect, turn),
         Command::Pause(all, is_paused) => tasks::pause(all, *is_paused, effect, turn),
         Command::Drain(robots, how) => drain(robots, *how, effect, turn),
         Command::Floor(change) => change_floor(change, pending.has_run || pending.is_taken_over, turn),
         Command::Application { .. } => Err(Hitch::Later(Stage::Act)),
         Command::Submit(_) | Command::Cancel(_) => tasks::submit_or_cancel(command, effect, turn),
+        Command::Found | Command::Recover(_) => Err(Refusal::Invalid(
+            "commands".into(),
+            "may have no other command beside this one".into(),
+        )
+        .into()),
         // All witnesses may get the order, and one could leave nothing for the other.
         _ if !leads => Err(Hitch::Later(Stage::NotLeading)),
         Command::Change(task, change) => tasks::change(*task, change, effect, turn),
@@ -66,18 +72,17 @@ pub(super) fn carry_out(
     result
 }
 
-fn halt(
-    new: &Halt,
-    seed: u64,
-    marker: Option<u64>,
-    effect: &mut Effect,
-    turn: &mut Turn<'_>,
-) -> Result<(), Hitch> {
+fn halt(new: &Halt, seed: u64, order: &Order, effect: &mut Effect, turn: &mut Turn<'_>) -> Result<(), Hitch> {
     turn.node.with(turn.now, turn.travel, |parts, cx| {
-        parts.add_halt(new, seed, &mut effect.outcome, cx)
+        let mut room = store::room(cx.config);
+        // However many halts programs give, a person can still lock one, or halt the site.
+        if order.is_of_robot || !(new.is_locked() || new.is_of_site()) {
+            room -= room / 4;
+        }
+        parts.add_halt(new, (seed, room), &mut effect.outcome, cx)
     })?;
     effect.halts = Some(SortedSet::new());
-    if let Some((given, token)) = effect.outcome.given.as_ref().zip(marker) {
+    if let Some((given, token)) = effect.outcome.given.as_ref().zip(order.marker) {
         let markers = &mut turn.node.extensions.orders.markers;
         markers.truncate(KEPT - 1);
         markers.push_front((given.id(), token, turn.now + MARKER));

@@ -1,7 +1,10 @@
 //! Completes the outcome of an order when the witnesses or the robots have answered.
 
+use alloc::format;
+
 use super::effect::{Awaited, Effect, Hitch};
 use super::tasks;
+use crate::condition::Condition;
 use crate::ids::{RobotId, TaskId};
 use crate::node::turn::Turn;
 use crate::node::{ChangeError, Node};
@@ -24,6 +27,13 @@ fn has_happened(awaited: &Awaited, outcome: &mut Outcome, turn: &mut Turn<'_>) -
             turn.node.confirm_pose(turn.now, robot, doubt, turn.travel);
             return Ok(false);
         }
+        // A fall hides a doubt, so the robot may not have got the order then either.
+        Awaited::Placed(robot, _) if is_unplaced(robot, turn) => {
+            let why = format!(
+                "robot {robot} has fallen, or its pose has jumped again: look at it, and confirm its pose once more"
+            );
+            return Err(Refusal::Other(why).into());
+        }
         Awaited::Placed(robot, _) => {
             outcome.robots.push(robot);
             return Ok(true);
@@ -42,6 +52,11 @@ fn has_happened(awaited: &Awaited, outcome: &mut Outcome, turn: &mut Turn<'_>) -
     };
     outcome.tasks[index].1 = new;
     Ok(outcome.tasks[index].1 != TaskOutcome::Pending)
+}
+
+fn is_unplaced(robot: RobotId, turn: &Turn<'_>) -> bool {
+    turn.node.last_doubt(robot).is_some()
+        || turn.node.body_condition(turn.now, robot) == Some(Condition::Fallen)
 }
 
 fn accepted(node: &Node, task: &Task) -> TaskOutcome {

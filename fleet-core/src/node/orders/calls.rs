@@ -12,7 +12,7 @@ use crate::node::recording::Input;
 use crate::node::turn::Turn;
 use crate::node::{Node, Subject};
 use crate::orders::receipts::{Receipt, State};
-use crate::orders::{Command, Mode, Order, Outcome, Progress, Refusal, Stage};
+use crate::orders::{Mode, Order, Outcome, Progress, Refusal, Stage};
 use crate::planted::{self, Bug};
 use crate::time::Time;
 use crate::travel::Travel;
@@ -24,6 +24,10 @@ impl Node {
     /// The witness is itself a part of the majority. So before you pass an outcome on, make durable what
     /// [`poll_output`](Self::poll_output) has returned. An [observer](Self::observer) sends the order on to the witnesses.
     pub fn give_order(&mut self, now: Time, order: &Order, travel: &mut dyn Travel) -> Progress {
+        if let Some(progress) = self.order_identity(now, order, travel) {
+            self.note(|| Input::Order(now, order.clone()));
+            return progress;
+        }
         if self.extensions.observer.is_some() {
             return match order.is_of_application() {
                 true => Stage::NotLeading.into(),
@@ -201,9 +205,8 @@ impl Node {
 
     /// The halts that an order may end without naming them.
     fn halts_before(&self, order: &Order) -> Vec<HaltId> {
-        let sweeps = |command: &Command| matches!(command, Command::Resume(resume) if resume.is_sweeping());
         match &order.seen {
-            _ if !order.commands.iter().any(sweeps) => Vec::new(),
+            _ if !order.is_sweeping() => Vec::new(),
             Some(seen) if !planted::is(Bug::LateResume) => seen.clone(),
             _ => self.halts().iter().map(Halt::id).collect(),
         }

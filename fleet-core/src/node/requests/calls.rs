@@ -58,6 +58,9 @@ impl Node {
     /// ```
     pub fn send_order(&mut self, now: Time, order: &Order, travel: &mut dyn Travel) -> Progress {
         self.note(|| Input::SendOrder(now, order.clone()));
+        if let Some(progress) = self.order_identity(now, order, travel) {
+            return progress;
+        }
         let progress = self.ask_for_order(now, order);
         if self.find_tasks(now, order) {
             self.with(now, travel, |_, _| ());

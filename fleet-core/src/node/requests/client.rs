@@ -9,10 +9,13 @@ use super::message::{KIND, RequestMessage};
 use crate::agreement::encode;
 use crate::config::Config;
 use crate::features::Features;
+use crate::halt::{Halt, HaltId};
 use crate::ids::{NodeId, RobotId, TaskId, scramble};
 use crate::node::Node;
 use crate::orders::{Command, Mode, Order, Outcome, Progress, Refusal, Stage, TaskOutcome};
-use crate::sorted::SortedMap;
+use crate::output::Event;
+use crate::sorted::{SortedMap, SortedSet};
+use crate::task::Task;
 use crate::time::Time;
 use crate::transport::{Class, Destination};
 
@@ -30,6 +33,11 @@ pub(super) const RENEWAL: u32 = 5;
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(in crate::node) struct Client {
     orders: SortedMap<u64, Request<Progress>>,
+    /// What the orders that resume without names may end, by the same numbers.
+    earlier: SortedMap<u64, EarlierHalts>,
+    /// The orders that this node repeats until a majority has them, by the same numbers, and when it next looks at them.
+    kept: SortedMap<u64, Order>,
+    pub(in crate::node) next: Option<Time>,
     ends: SortedMap<TaskId, Request<Result<TaskEnd, Refusal>>>,
     list: Option<List>,
     next_sweep: Time,
@@ -57,6 +65,14 @@ struct List {
     robots: Vec<RobotStatus>,
     /// Set when the last page has come.
     end: Option<Result<(), Refusal>>,
+}
+
+/// The halts that were in force when an order was first given. A robot knows only its own, so it asks the witnesses.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+struct EarlierHalts {
+    halts: SortedSet<HaltId>,
+    /// The witnesses that have answered. `None` once the order is on its way, since all its tries must be equal.
+    listed_by: Option<SortedSet<NodeId>>,
 }
 
 impl List {
@@ -120,6 +136,17 @@ fn refusals(outcome: &Outcome) -> usize {
     outcome.tasks.iter().filter(is_refused).count() + usize::from(outcome.refusal.is_some())
 }
 
+/// Whether `order` has the same effect whenever it arrives. A late pause or drain would undo a later order.
+fn is_safe_to_repeat(order: &Order) -> bool {
+    let joins = |command: &Command| {
+        matches!(
+            command,
+            Command::Halt(_) | Command::Submit(_) | Command::Cancel(_)
+        )
+    };
+    order.commands.iter().all(joins)
+}
+
 fn refused(refusal: Refusal) -> Progress {
     Progress {
         outcome: refusal.into(),
@@ -131,8 +158,10 @@ impl Client {
     fn sweep(&mut self, now: Time) {
         if now >= self.next_sweep {
             self.next_sweep = now + ABANDONED;
-            self.orders
-                .retain(|_, request| now.since(request.asked) < ABANDONED);
+            self.orders.retain(|number, request| {
+                now.since(request.asked) < ABANDONED || self.kept.contains_key(number)
+            });
+            self.earlier.retain(|number, _| self.orders.contains_key(number));
             self.ends
                 .retain(|_, request| now.since(request.asked) < ABANDONED);
         }
@@ -153,6 +182,18 @@ impl Client {
                         let since = known.map_or(now, |(since, _)| *since);
                         request.answers.insert(from, (since, *progress));
                     }
+                }
+            }
+            RequestMessage::Halts(number, halts) => {
+                if let Some((request, earlier)) = self.orders.get(&number).zip(self.earlier.get_mut(&number))
+                    && let Some(listed_by) = &mut earlier.listed_by
+                {
+                    // The answer was under way for a while, so the halts are even older than it says.
+                    let older = halts
+                        .into_iter()
+                        .filter(|(_, age)| *age >= now.since(request.first));
+                    earlier.halts.extend(older.map(|(halt, _)| halt));
+                    listed_by.insert(from);
                 }
             }
             RequestMessage::Ended(task, end) => {
@@ -218,19 +259,96 @@ impl Node {
         if is_done && order.id.is_none() {
             // Such an order acts each time that it is given.
             client.orders.remove(&number);
-        } else if !is_done && request.is_due(now, config.retry, LONGEST_PAUSE) {
+            client.earlier.remove(&number);
+        } else if !is_done {
             // Without an id, each repeat would act again.
             let start = scramble(request.first.as_micros() ^ scramble(self.boot.into()));
-            let own = scramble(number ^ self.id.scrambled() ^ start);
-            let id = order.id.or(Some(own));
-            let is_halt = order.commands.iter().any(|it| matches!(it, Command::Halt(_)));
-            let class = if is_halt { Class::Safety } else { Class::Control };
-            self.ask_witnesses(
-                class,
-                &RequestMessage::Order(number, Order { id, ..order.clone() }),
-            );
+            let id = order.id.or(Some(scramble(number ^ self.id.scrambled() ^ start)));
+            let is_taken = has_acted || progress.outcome.pending_tasks().next().is_some();
+            if is_taken && is_safe_to_repeat(order) && !client.kept.contains_key(&number) {
+                client.kept.insert(number, Order { id, ..order.clone() });
+                client.next.get_or_insert(now + config.retry);
+            }
+            if request.is_due(now, config.retry, LONGEST_PAUSE) {
+                self.send_request(number, Order { id, ..order.clone() });
+            }
         }
         progress
+    }
+
+    fn send_request(&mut self, number: u64, mut order: Order) {
+        let lists = |witness: &NodeId| !self.gate.register.lacks_now(*witness, Features::IDENTITY);
+        if order.is_sweeping() && order.seen.is_none() && self.config.quorum().all().iter().all(lists) {
+            let Some(halts) = self.earlier_halts(number, order.is_fresh) else {
+                return self.ask_witnesses(Class::Control, &RequestMessage::ListHalts(number));
+            };
+            order.seen = Some(halts);
+        }
+        let is_halt = order.commands.iter().any(|it| matches!(it, Command::Halt(_)));
+        let class = if is_halt { Class::Safety } else { Class::Control };
+        self.ask_witnesses(class, &RequestMessage::Order(number, order));
+    }
+
+    /// Returns the halts that the order with this `number` may end, once enough witnesses have listed them. One is enough for
+    /// an order that `is_fresh`, which needs no majority.
+    fn earlier_halts(&mut self, number: u64, is_fresh: bool) -> Option<Vec<HaltId>> {
+        let (known, quorum) = (self.halts(), self.config.quorum());
+        let earlier = self
+            .extensions
+            .client
+            .earlier
+            .entry(number)
+            .or_insert_with(|| EarlierHalts {
+                halts: known.iter().map(Halt::id).collect(),
+                listed_by: Some(SortedSet::new()),
+            });
+        earlier.listed_by.take_if(|listed_by| {
+            (is_fresh && !listed_by.is_empty()) || quorum.is_majority(|witness| listed_by.contains(&witness))
+        });
+        earlier
+            .listed_by
+            .is_none()
+            .then(|| earlier.halts.iter().copied().collect())
+    }
+
+    /// Sends the orders again that a witness has taken and that no majority has yet, also if their callers have gone.
+    pub(super) fn repeat_kept_orders(&mut self, now: Time) {
+        let (client, config) = (&mut self.extensions.client, &self.config);
+        if client.next.take_if(|next| *next <= now).is_none() {
+            return;
+        }
+        let mut due = Vec::new();
+        client.kept.retain(|number, order| {
+            let Some(request) = client.orders.get_mut(number) else {
+                return false;
+            };
+            let progress = request.progress(now, config);
+            // The fleet may have done an old task and forgotten it since.
+            let is_old = now.since(request.first) >= config.remember / 2;
+            if let [Command::Submit(tasks)] = &order.commands[..]
+                && (is_old || progress.stage == Stage::Done)
+                && now.since(request.asked) >= config.retry
+            {
+                let is_accepted = |task: &TaskId| {
+                    let mut outcomes = progress.outcome.tasks.iter();
+                    outcomes.any(|(id, it)| {
+                        id == task && matches!(it, TaskOutcome::Accepted | TaskOutcome::Ended(_))
+                    })
+                };
+                let lost = tasks.iter().map(Task::id).filter(|task| !is_accepted(task));
+                lost.for_each(|task| self.out.event(Event::NotAccepted(task)));
+                return false;
+            }
+            let is_open = progress.stage != Stage::Done && (!is_old || order.mode() == Mode::Stop);
+            if is_open && request.is_due(now, config.retry, LONGEST_PAUSE) {
+                due.push((*number, order.clone()));
+            }
+            is_open
+        });
+        client.next = (!client.kept.is_empty()).then(|| now + config.retry);
+        for (number, order) in due {
+            self.send_request(number, order);
+        }
     }
 
     pub(super) fn ask_for_end(&mut self, now: Time, task: TaskId) -> Result<Option<TaskEnd>, Refusal> {

@@ -2,10 +2,12 @@
 
 use alloc::boxed::Box;
 use alloc::vec::Vec;
+use core::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
 use super::answers::{RobotStatus, TaskEnd};
+use crate::halt::HaltId;
 use crate::ids::{RobotId, TaskId};
 use crate::orders::{Order, Progress, Refusal};
 
@@ -29,6 +31,10 @@ pub(crate) enum RequestMessage {
     Message(Vec<u8>),
     /// An observer passes on the [marker](Order::marker) of a halt.
     Marker(u64),
+    /// Asks for the halts in force, for the order with this number.
+    ListHalts(u64),
+    /// Each halt, and for how long the witness has known it.
+    Halts(u64, Vec<(HaltId, Duration)>),
 }
 
 #[cfg(test)]

@@ -35,7 +35,10 @@ impl Node {
     ) {
         let answer = match message {
             RequestMessage::Message(bytes) => return self.out.event(Event::Message { from, bytes }),
-            RequestMessage::Progress(..) | RequestMessage::Ended(..) | RequestMessage::Robots(..) => {
+            RequestMessage::Progress(..)
+            | RequestMessage::Ended(..)
+            | RequestMessage::Robots(..)
+            | RequestMessage::Halts(..) => {
                 if self.config.is_witness(from) {
                     self.extensions.client.receive(from, message, now);
                 }
@@ -49,12 +52,25 @@ impl Node {
                 return;
             }
             RequestMessage::Order(number, order) => {
-                RequestMessage::Progress(number, self.take_order(now, from, &order, travel).into())
+                RequestMessage::Progress(number, self.take_order(now, from, order, travel).into())
             }
             RequestMessage::Await(task) => match self.await_end(now, from, task) {
                 Some(end) => RequestMessage::Ended(task, end),
                 None => return,
             },
+            RequestMessage::ListHalts(_) if !self.is_ready() => return,
+            RequestMessage::ListHalts(number) => {
+                // A node without the right gets its refusal when it sends the order itself.
+                let may_resume = self.extensions.rights.allow(from, Some(Right::Resume));
+                RequestMessage::Halts(
+                    number,
+                    if may_resume {
+                        self.ages_of_halts(now)
+                    } else {
+                        Vec::new()
+                    },
+                )
+            }
             RequestMessage::List(number, after) => {
                 RequestMessage::Robots(number, after, self.page(from, after))
             }
@@ -64,6 +80,7 @@ impl Node {
 
     /// Answers what this node has asked of itself, and sends the ends that nodes wait for.
     pub(in crate::node) fn step_requests(&mut self, now: Time, travel: &mut dyn Travel) {
+        self.repeat_kept_orders(now);
         for message in core::mem::take(&mut self.extensions.client.own) {
             self.handle_request(now, self.id, message, travel);
         }
@@ -88,11 +105,17 @@ impl Node {
         self.extensions.awaited = Awaited { ends, next };
     }
 
-    fn take_order(&mut self, now: Time, from: NodeId, order: &Order, travel: &mut dyn Travel) -> Progress {
+    fn take_order(&mut self, now: Time, from: NodeId, order: Order, travel: &mut dyn Travel) -> Progress {
         // An empty order would still take the room of a receipt.
         let empty = order.commands.is_empty().then_some(None);
-        let mut needed = order.commands.iter().map(Right::needed_for).chain(empty);
-        if let Some(right) = needed.find(|right| !self.extensions.rights.allow(from, *right)) {
+        let is_lacking = |right: &Option<Right>| !self.extensions.rights.allow(from, *right);
+        if let Some(right) = order
+            .commands
+            .iter()
+            .map(Right::needed_for)
+            .chain(empty)
+            .find(is_lacking)
+        {
             return Progress {
                 outcome: Refusal::NotAllowed(right).into(),
                 ..Stage::Done.into()
@@ -100,7 +123,11 @@ impl Node {
         }
         // A replay makes this call by itself.
         let recorder = self.recorder.take();
-        let progress = self.give_order(now, order, travel);
+        let is_of_robot = self
+            .coordinator
+            .as_ref()
+            .is_some_and(|own| own.member(from.robot()).is_some());
+        let progress = self.give_order(now, &Order { is_of_robot, ..order }, travel);
         self.recorder = recorder;
         progress
     }

@@ -2,22 +2,23 @@
 
 use alloc::vec::Vec;
 
-use super::message::{State, SuccessionMessage, Wish, from_document, to_document};
+use super::message::{KIND, State, SuccessionMessage, Wish, from_document, to_document};
 use super::rotation::{Majority, SELDOM, View};
 use super::rules::Succession;
 use crate::agreement;
 use crate::edition::Edition;
 use crate::features::Features;
 use crate::ids::NodeId;
-use crate::node::Node;
 use crate::node::recording::Input;
+use crate::node::{Node, identity};
 use crate::output::Event;
 use crate::planted::{self, Bug};
 use crate::store::{Document, WITNESSES};
 use crate::strategy::Distributed;
 use crate::time::Time;
-use crate::transport::Destination;
+use crate::transport::{Class, Destination};
 use crate::travel::Travel;
+use crate::wire;
 
 /// A witness that has handed over stays for this many heartbeats.
 const LINGER: u32 = 3;
@@ -69,10 +70,17 @@ impl Node {
         view.map(|view| rotation.unstated(&view)).unwrap_or_default()
     }
 
-    pub(in crate::node) fn handle_succession(&mut self, now: Time, from: NodeId, message: SuccessionMessage) {
+    /// Handles a message, which `is_tagged` with the identity of this node's fleet or not.
+    pub(in crate::node) fn handle_succession(
+        &mut self,
+        now: Time,
+        (from, is_tagged): (NodeId, bool),
+        message: SuccessionMessage,
+    ) {
         let Some(rules) = &self.extensions.rotation.rules else {
             return;
         };
+        let is_believed = rules.allows(from) || self.config.is_witness(from);
         self.extensions.rotation.is_asked |= self.config.is_witness(from);
         match message {
             SuccessionMessage::State(state) => {
@@ -84,11 +92,39 @@ impl Node {
                 self.compare_editions(from, state.edition);
             }
             SuccessionMessage::Ask(edition) => self.compare_editions(from, edition),
-            SuccessionMessage::Edition(edition) if rules.allows(from) || self.config.is_witness(from) => {
-                self.take_edition(edition, now);
+            SuccessionMessage::Edition(edition) => {
+                if is_believed && (is_tagged || self.takes_plain_edition(from)) {
+                    self.take_edition(edition, now);
+                }
             }
-            SuccessionMessage::Edition(_) => {}
         }
+    }
+
+    /// Whether an edition without a tag counts. Once the fleet has an identity, only its witnesses of an earlier build send those.
+    fn takes_plain_edition(&self, from: NodeId) -> bool {
+        let lineage = &self.extensions.lineage;
+        let is_earlier = !self.gate.asks() || self.gate.register.lacks_now(from, Features::IDENTITY);
+        !lineage.differs_from(from)
+            && (lineage.tag().is_none() || (is_earlier && self.config.is_witness(from)))
+    }
+
+    /// Sends a message about editions. A fleet that does not tag all frames sends its tag first, with the edition if there is one.
+    fn send_about_editions(&mut self, to: Destination, message: &SuccessionMessage) {
+        let lineage = &self.extensions.lineage;
+        let is_earlier =
+            matches!(to, Destination::Node(node) if self.gate.register.lacks_now(node, Features::IDENTITY));
+        if !lineage.is_ordered()
+            && !is_earlier
+            && let Some(tag) = lineage.tag()
+        {
+            let frame = match message {
+                SuccessionMessage::Edition(_) => wire::encode_extension(KIND, message),
+                _ => Vec::new(),
+            };
+            self.out
+                .send_frame(to, Class::Control, identity::tagged(tag, &frame));
+        }
+        message.send(to, &mut self.out);
     }
 
     /// Sends `node` this node's edition if that is newer, and asks for `node`'s if it is older.
@@ -105,13 +141,13 @@ impl Node {
             false => rotation.edition.clone().map(SuccessionMessage::Edition),
         };
         if let Some(message) = message {
-            message.send(Destination::Node(node), &mut self.out);
+            self.send_about_editions(Destination::Node(node), &message);
         }
     }
 
     /// Runs after every frame and timeout.
     pub(in crate::node) fn step_succession(&mut self, now: Time, travel: &mut dyn Travel) {
-        if self.extensions.rotation.rules.is_none() {
+        if self.extensions.rotation.rules.is_none() || self.gate.is_barred {
             return;
         }
         self.follow_document(now);
@@ -126,7 +162,7 @@ impl Node {
             || (is_witness && now >= self.extensions.rotation.next_ask)
         {
             self.extensions.rotation.next_ask = now + self.config.heartbeat * SELDOM;
-            SuccessionMessage::Ask(self.config.edition).send(Destination::Near, &mut self.out);
+            self.send_about_editions(Destination::Near, &SuccessionMessage::Ask(self.config.edition));
         }
         // Where the witnesses are servers, nobody would listen.
         if !self.is_admitted() || !self.extensions.rotation.is_in_use(is_witness) {
@@ -159,6 +195,7 @@ impl Node {
             coordinator,
             config,
             now,
+            is_ordered: self.extensions.lineage.is_ordered(),
         })
     }
 
@@ -180,7 +217,7 @@ impl Node {
             // No lease is renewed until robots and witnesses have the same edition.
             let message = SuccessionMessage::Edition(edition.clone());
             self.take_edition(edition, now);
-            message.send(Destination::Robots, &mut self.out);
+            self.send_about_editions(Destination::Robots, &message);
         }
     }
 

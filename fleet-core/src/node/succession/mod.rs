@@ -10,12 +10,14 @@
 
 mod calls;
 mod message;
+mod newcomer;
 mod rotation;
 mod rules;
 
 pub(crate) use message::KIND;
 #[cfg(any(test, feature = "sim"))]
 pub(crate) use message::SuccessionMessage;
+pub(super) use newcomer::recover_abstention;
 pub(super) use rotation::Rotation;
 pub use rules::Succession;
 

@@ -32,6 +32,8 @@ pub(in crate::node) struct Rotation {
     pub(super) was_leaving: bool,
     /// When it gave up its seat.
     pub(in crate::node) retired: Option<Time>,
+    /// The start since which this node has not voted, and since which its journal is whole.
+    pub(in crate::node) no_vote_since: Option<u32>,
     /// Whether a witness has shown that it takes part in the succession.
     pub(super) is_asked: bool,
     /// What the node has told last, and when it tells that again.
@@ -62,6 +64,8 @@ pub(super) struct View<'a> {
     pub(super) coordinator: &'a Coordinator,
     pub(super) config: &'a Config,
     pub(super) now: Time,
+    /// Whether a person has founded or recovered the fleet, which only witnesses that follow changes can join.
+    pub(super) is_ordered: bool,
 }
 
 impl Rotation {
@@ -79,11 +83,16 @@ impl Rotation {
         self.rules.is_some() && (is_witness || self.is_asked || self.edition.is_some())
     }
 
+    /// Whether the application lets this node become a witness.
+    pub(in crate::node) fn is_willing(&self) -> bool {
+        self.rules.as_ref().is_some_and(|rules| !rules.is_unwilling)
+    }
+
     /// Whether this robot would take a seat. After it has given one up, it waits until its frames from there are gone:
     /// they say that it has what it has forgotten since.
     pub(super) fn offers_seat(&self, now: Time, config: &Config) -> bool {
         let is_long_ago = |at: Time| now.since(at) >= self.patience_for_memory(config);
-        self.rules.as_ref().is_some_and(|rules| !rules.is_unwilling) && self.retired.is_none_or(is_long_ago)
+        self.is_willing() && self.retired.is_none_or(is_long_ago)
     }
 
     pub(super) fn note_state(&mut self, from: NodeId, state: State, now: Time, config: &Config) {
@@ -141,7 +150,12 @@ impl Rotation {
         let alive = view.coordinator.members().filter(|member| member.is_alive());
         let robots = alive.map(|member| (member.robot().id().node(), member.boot()));
         let robots = robots.filter(|(robot, _)| !view.config.is_witness(*robot));
-        let witnesses = view.config.witnesses.iter().map(|witness| (*witness, 0));
+        let witnesses = if view.is_ordered {
+            &[][..]
+        } else {
+            &view.config.witnesses
+        };
+        let witnesses = witnesses.iter().map(|witness| (*witness, 0));
         let nodes = witnesses
             .chain(robots)
             .filter(|(node, boot)| !has_stated(*node, *boot));

@@ -63,7 +63,7 @@ impl Succession {
         self.patience.unwrap_or(config.suspicion * PATIENCE)
     }
 
-    pub(super) fn allows(&self, node: NodeId) -> bool {
+    pub(in crate::node) fn allows(&self, node: NodeId) -> bool {
         self.allowed
             .as_ref()
             .is_none_or(|allowed| allowed.contains(&node))

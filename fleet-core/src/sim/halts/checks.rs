@@ -1,7 +1,8 @@
-//! The promises H1 and H2. What people have ordered says which robots must stand, and the bodies say whether they do.
+//! The promises H1 to H3. What people have ordered says which robots must stand, and the bodies say whether they do.
 
 use crate::halt::HaltId;
 use crate::ids::{NodeId, RobotId};
+use crate::node::Node;
 use crate::output::Event;
 use crate::quorum::Quorum;
 use crate::sim::happening::{Doing, Happening, Observer};
@@ -30,6 +31,8 @@ struct Given {
     /// When a witness answered that a majority has it, and whether one has lost its memory since it was given.
     stored: Option<Time>,
     may_be_forgotten: bool,
+    /// The witnesses that had it when a person was told that it is in force, and that have not lost their memory since.
+    takers: SortedSet<NodeId>,
 }
 
 pub(super) struct Checks<'a> {
@@ -61,6 +64,7 @@ impl<'a> Checks<'a> {
             bound: SortedSet::new(),
             stored: None,
             may_be_forgotten: false,
+            takers: SortedSet::new(),
         };
         self.halts.insert(plan, given);
     }
@@ -71,6 +75,16 @@ impl<'a> Checks<'a> {
             self.coverage
                 .count("halt: stored by a majority", stored.is_some().into());
         }
+    }
+
+    /// A person is told that a halt is in force, although no majority has it yet.
+    pub(super) fn note_taken(&mut self, plan: usize, sim: &Sim) {
+        let Some(halt) = self.halts.get_mut(&plan) else {
+            return;
+        };
+        let witnesses = sim.nodes().filter(|node| node.config().is_witness(node.id()));
+        let takers = witnesses.filter(|node| node.halts().iter().any(|known| Some(known.id()) == halt.name));
+        halt.takers.extend(takers.map(Node::id));
     }
 
     /// An order may release these robots from the halts that are there now, and not locked.
@@ -117,18 +131,19 @@ impl<'a> Checks<'a> {
         Ok(())
     }
 
-    /// In the calm, each robot has each halt that a majority has stored.
+    /// In the calm, each robot has each halt that a majority has stored, or that a witness has taken which still runs.
     pub(super) fn all_are_halted(&self, sim: &Sim) -> Result<(), (&'static str, String)> {
         // The only witness has nobody to get a halt back from.
         let is_kept =
             |halt: &&Given| halt.stored.is_some() && !(halt.may_be_forgotten && self.quorum.all().len() == 1);
-        for halt in self.halts.values().filter(is_kept) {
+        let is_taken = |halt: &&Given| sim.nodes().any(|node| halt.takers.contains(&node.id()));
+        for halt in self.halts.values().filter(|halt| is_kept(halt) || is_taken(halt)) {
             let mut covered = sim
                 .nodes()
                 .filter(|node| halt.robots.contains(&node.id().robot()));
             if let Some((free, name)) = covered.find(|node| !node.is_halted()).zip(halt.name) {
                 return Err((
-                    "H2",
+                    if halt.stored.is_some() { "H2" } else { "H3" },
                     format!("{:?} is free, although nobody has ended {name} for it", free.id()),
                 ));
             }
@@ -141,6 +156,7 @@ impl<'a> Checks<'a> {
         for halt in self.halts.values_mut() {
             if !has_memory {
                 halt.bound.remove(&node.robot());
+                halt.takers.remove(&node);
                 halt.may_be_forgotten |= self.quorum.all().contains(&node);
             } else if halt.bound.contains(&node.robot()) && halt.robots.contains(&node.robot()) {
                 self.coverage.count("robot: restarted under a halt", 1);

@@ -1,12 +1,15 @@
 //! People give and end halts during a [`Storm`]. Their orders are repeated, delayed and reordered, while robots join and
-//! nodes restart. This checks the promises H1 and H2.
+//! nodes restart. If the fleet replaces its witnesses, some orders go through a laptop that is cut off. This checks the promises
+//! H1 to H3.
 
 mod checks;
+mod corner;
 mod people;
 
 use std::time::Duration;
 
 use self::checks::Checks;
+use self::corner::Corner;
 use self::people::{People, Plan};
 use super::case::{Case, Parts};
 use super::draw::{Random, time};
@@ -41,6 +44,7 @@ pub const COVERED: &[&str] = &[
 pub struct HaltStorm {
     fleet: Astray,
     plans: Vec<Plan>,
+    corner: Option<Corner>,
 }
 
 impl HaltStorm {
@@ -76,21 +80,30 @@ impl HaltStorm {
         let mut fleet = Astray::from(storm);
         // Nodes that do not ask state no features, so the witnesses also set their flags.
         fleet.asks = random.chance(0.8);
-        HaltStorm { fleet, plans }
+        HaltStorm {
+            fleet,
+            plans,
+            corner: None,
+        }
     }
 
     /// Lets the fleet [replace its witnesses](Astray::replaces_witnesses).
     #[must_use]
     pub const fn replacing_witnesses(mut self) -> Self {
         self.fleet.replaces_witnesses = true;
+        self.corner = Some(Corner(self.fleet.storm.seed));
         self
     }
 
     fn play(&self, sim: &mut Sim, checks: &mut Checks<'_>) -> Result<(), (&'static str, String)> {
-        let (calm, mut people) = (
-            self.fleet.storm.calm(),
-            People::new(&self.plans, self.fleet.storm.seed),
-        );
+        let (calm, mut plans) = (self.fleet.storm.calm(), self.plans.clone());
+        if let Some(corner) = self.corner {
+            let laptop = corner
+                .put_into(sim)
+                .map_err(|error| ("setup", error.to_string()))?;
+            plans.push(Plan::at_laptop(&self.fleet.storm, laptop));
+        }
+        let mut people = People::new(&plans, self.fleet.storm.seed);
         sim.slots.iter_mut().for_each(|slot| slot.keep_journal());
         loop {
             let now = sim.now() + TICK;
@@ -122,6 +135,7 @@ impl Case for HaltStorm {
     fn sift(&mut self, parts: &mut Parts<'_>) {
         self.fleet.sift(parts);
         parts.list("order", &mut self.plans);
+        parts.option("laptop", &mut self.corner);
     }
 
     fn run(&self, observer: &mut dyn Observer) -> Verdict {

@@ -18,6 +18,8 @@ pub(super) struct Plan {
     at: Time,
     scope: Scope,
     what: What,
+    /// The slot of the observer that gets the order in place of the witnesses.
+    laptop: Option<usize>,
 }
 
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -54,6 +56,21 @@ impl Plan {
             at: time(random.between(3.0, LAST)),
             scope: Scope { is_site, robots },
             what,
+            laptop: None,
+        }
+    }
+
+    /// A locked halt of the site, given at this time at the `laptop`.
+    pub(super) fn at_laptop(storm: &Storm, (laptop, at): (usize, Time)) -> Self {
+        let robots = storm.robots.iter().map(|robot| robot.id()).collect();
+        Plan {
+            at,
+            scope: Scope {
+                is_site: true,
+                robots,
+            },
+            what: What::Halt { is_locked: true },
+            laptop: Some(laptop),
         }
     }
 }
@@ -156,6 +173,17 @@ impl<'a> People<'a> {
             is_fresh: *what == What::FreshResume,
             ..Order::new(index as u64, command)
         };
+        if let Some(laptop) = self.plans[index].laptop {
+            checks
+                .coverage
+                .count("halt: given at a laptop that is cut off", 1);
+            return self.copies.push(Delivery {
+                plan: index,
+                order,
+                witness: laptop,
+                arrives: sim.now(),
+            });
+        }
         for witness in sim.witnesses.iter().copied() {
             for _ in 0..self.random.below(4) {
                 let longest = if self.random.chance(0.4) { 15.0 } else { 0.3 };
@@ -195,6 +223,9 @@ impl<'a> People<'a> {
         let is_first_answer = is_done && !std::mem::replace(&mut self.is_answered[copy.plan], true);
         if let Some(halt) = progress.outcome.given {
             checks.note_given(copy.plan, halt.id(), is_first_answer.then(|| sim.now()));
+            if progress.stage != Stage::Done && sim.slots[copy.witness].up {
+                checks.note_taken(copy.plan, sim);
+            }
             checks.coverage.count(
                 "halt: in force in a minority",
                 (progress.stage == Stage::Alone).into(),

@@ -1,5 +1,6 @@
 //! The simulation follows the witnesses of a fleet that replaces them, and storms such a fleet.
 
+mod folders;
 mod state;
 mod storm;
 

@@ -15,6 +15,9 @@ use crate::time::Time;
 /// Two losses that last are at least this far apart. The successor of the first one may not be known before.
 const APART: Duration = Duration::from_secs(25);
 
+/// The name under which the coverage counts that the fleet has needed a person.
+const RESCUE: &str = "succession: rescue, a person restarts a witness that was lost for good";
+
 #[derive(Debug, Default)]
 pub(in crate::sim) struct State {
     pub(super) editions: SortedMap<u32, Edition>,
@@ -34,6 +37,12 @@ pub(super) struct Stirring {
     /// The nodes that are down for good, or will come back without their memory, and when the last of them went.
     pub(super) lost: SortedSet<usize>,
     pub(super) last_loss: Option<Time>,
+    /// Whether a person has founded the fleet.
+    pub(super) is_founded: bool,
+    /// The node that has the folder of another fleet, and when a person empties that.
+    pub(super) old_folder: Option<(usize, Time)>,
+    /// When people switch all nodes off for the night.
+    pub(super) night: Option<Time>,
     /// The latest text of the document.
     pub(super) text: Vec<u8>,
     pub(super) write: Option<Write>,
@@ -109,6 +118,7 @@ impl Sim {
         for slot in self.witnesses.clone() {
             let is_flat = self.slots[slot].body.as_ref().is_some_and(|it| it.is_empty());
             if !is_flat && self.floor.bring_back(slot) {
+                self.succession.covered.push(RESCUE);
                 self.restart(slot, true, observer);
             }
         }
@@ -132,7 +142,8 @@ impl Sim {
                 false => !place.node.lacks_memory(),
             }
         };
-        let is_apart = storm.last_loss.is_none_or(|last| self.now.since(last) >= APART);
+        let is_apart =
+            storm.old_folder.is_none() && storm.last_loss.is_none_or(|last| self.now.since(last) >= APART);
         let has_majority_left = self.config.witnesses.len() >= 3;
         if is_apart
             && has_majority_left
@@ -140,6 +151,17 @@ impl Sim {
         {
             storm.lost.insert(slot);
             storm.last_loss = Some(self.now);
+            match restart {
+                Some(after) if storm.is_founded && storm.random.chance(0.4) => {
+                    storm.old_folder = Some((slot, self.now + after + storm.random.span(1.0, 15.0)));
+                    self.succession
+                        .covered
+                        .push("succession: the folder of another fleet");
+                    self.bring_old_folder(slot);
+                }
+                Some(_) => self.succession.covered.push("succession: a wiped disk"),
+                None => {}
+            }
             return what;
         }
         Trouble::Crash {

@@ -6,7 +6,7 @@ use std::time::Duration;
 use super::state::{Stirring, Write};
 use crate::node::{CutOff, Node, Succession};
 use crate::orders::Rights;
-use crate::sim::draw::Random;
+use crate::sim::draw::{Random, time};
 use crate::sim::happening::Observer;
 use crate::sim::mishap::Trouble;
 use crate::sim::setup::SetupError;
@@ -29,6 +29,10 @@ pub const COVERED_SUCCESSION: &[&str] = &[
     "succession: the leader dies between the steps",
     "succession: the successor dies between the steps",
     "succession: a document is written",
+    "succession: a founded fleet",
+    "succession: a night",
+    "succession: a wiped disk",
+    "succession: the folder of another fleet",
 ];
 
 impl Sim {
@@ -40,7 +44,15 @@ impl Sim {
             ..CutOff::default()
         };
         self.set_autonomy(cut_off, &Rights::all())?;
+        let is_founded = random.chance(0.85);
+        if is_founded {
+            self.succession.covered.push("succession: a founded fleet");
+            self.found_fleet(seed)?;
+        }
         self.succession.storm = Some(Stirring {
+            is_founded,
+            old_folder: None,
+            night: random.chance(0.3).then(|| time(random.between(5.0, LAST))),
             random,
             calm,
             seen: 0,
@@ -62,6 +74,7 @@ impl Sim {
             self.succession.broken = Some(("C1", what));
         }
         self.restore_majority(observer);
+        self.tend_folders(&mut storm, observer);
         let witness = self.witnesses[storm.random.below(self.witnesses.len() as u32) as usize];
         if storm.write.is_none() && self.now < storm.calm {
             storm.write = self.write_letter(witness, storm.random.below(256) as u8, observer);

@@ -100,7 +100,7 @@ use crate::context::{Context, Moment};
 use crate::ids::{NodeId, RobotId, TaskId};
 use crate::ledger::absence::Absences;
 use crate::ledger::{self, Phase, Said, TaskRecord, Witness};
-use crate::membership::{HaltState, Member};
+use crate::membership::{HaltState, Member, Members};
 use crate::message::briefing::Briefing;
 use crate::message::{Between, Drain, Message, Posting};
 use crate::quorum::Quorum;
@@ -284,6 +284,10 @@ impl Coordinator {
 
     pub(crate) fn member(&self, robot: RobotId) -> Option<&Member> {
         self.facts.members.get(robot)
+    }
+
+    pub(crate) const fn members_mut(&mut self) -> &mut Members {
+        &mut self.facts.members
     }
 
     /// Whether a majority of the other witnesses hears a robot that this one does not.

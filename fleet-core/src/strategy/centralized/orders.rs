@@ -47,6 +47,10 @@ impl Coordinator {
         self.facts.services.halts()
     }
 
+    pub(crate) fn drains(&self) -> impl Iterator<Item = (RobotId, u64, Option<Drain>)> + '_ {
+        self.facts.services.drains()
+    }
+
     pub(crate) fn flag_of(&self, robot: RobotId) -> HaltState {
         self.facts.services.flag_of(robot)
     }
@@ -179,7 +183,7 @@ impl Coordinator {
             .set(cx.now.time + cx.config.heartbeat, Timer::Services);
     }
 
-    pub(super) fn learn_drains(
+    pub(crate) fn learn_drains(
         &mut self,
         from: NodeId,
         drains: Vec<(RobotId, u64, Option<Drain>)>,

@@ -53,9 +53,12 @@ impl Coordinator {
         self.facts.witness.forget_all();
     }
 
-    /// It was made a witness while it ran.
-    pub(crate) fn begin_as_newcomer(&mut self) {
-        self.facts.witness.begin_as_newcomer();
+    pub(crate) const fn note_newcomer(&mut self) {
+        self.facts.witness.note_newcomer();
+    }
+
+    pub(crate) const fn require_memory(&mut self) {
+        self.facts.witness.require_memory();
     }
 
     /// Robots will tell what they know, if that is so.

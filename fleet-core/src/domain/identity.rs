@@ -1,0 +1,67 @@
+//! What tells a fleet from others of the same name.
+
+use alloc::vec::Vec;
+
+use serde::{Deserialize, Serialize};
+
+use crate::ids::{NodeId, scramble};
+use crate::time::UtcTime;
+
+/// The mark of an identity on a frame.
+pub(crate) type Tag = [u8; 4];
+
+/// The identity of a fleet that [replaces its witnesses](crate::Succession). Each of its nodes keeps it in its journal.
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+pub struct Identity {
+    /// This number is drawn when the fleet begins, and a recovery keeps it.
+    pub(crate) fleet: u64,
+    pub(crate) began: UtcTime,
+    /// Whether a person has founded the fleet. Otherwise it has started by itself, perhaps under an earlier build.
+    pub(crate) is_founded: bool,
+    pub(crate) recoveries: u32,
+    /// This number is drawn for each recovery, since two people could recover different parts of one fleet.
+    pub(crate) draw: u64,
+    /// The witnesses that have kept their memory in the latest recovery.
+    pub(crate) keepers: Vec<NodeId>,
+    /// The processes that the person's order has made witnesses, under the edition `edition`. They cannot have voted before,
+    /// which a later process of the same name could not know.
+    pub(crate) newcomers: Vec<(NodeId, u64)>,
+    pub(crate) edition: u32,
+}
+
+impl Identity {
+    /// Creates the identity of a fleet that starts by itself.
+    pub(crate) const fn new(draw: u64, began: UtcTime) -> Self {
+        Identity {
+            fleet: draw,
+            began,
+            is_founded: false,
+            recoveries: 0,
+            draw,
+            keepers: Vec::new(),
+            newcomers: Vec::new(),
+            edition: 0,
+        }
+    }
+
+    /// Whether a person has founded or recovered the fleet. No earlier build takes part in such a fleet.
+    pub(crate) const fn is_ordered(&self) -> bool {
+        self.is_founded || self.recoveries > 0
+    }
+
+    pub(crate) const fn tag(&self) -> Tag {
+        (scramble(self.fleet ^ scramble(self.draw)) as u32).to_le_bytes()
+    }
+
+    /// Of two identities of one fleet, the one with the greater generation has replaced the other.
+    pub(crate) const fn generation(&self) -> (u32, u64) {
+        (self.recoveries, self.draw)
+    }
+
+    /// Whether this fleet goes on if it meets the `other`, and both have a majority. The fleet that a person has founded
+    /// comes first. Otherwise the older one does, because the younger one has probably begun by mistake.
+    pub(crate) fn outranks(&self, other: &Identity) -> bool {
+        let rank = |it: &Identity| (!it.is_founded, it.began, it.fleet);
+        rank(self) < rank(other)
+    }
+}
