@@ -39,7 +39,7 @@ def run(project: Path) -> list[str]:
     with ExitStack() as stack:
         for k, log in enumerate(logs, 1):
             file = stack.enter_context(log.open("w", encoding="utf-8"))
-            command = [str(TARGET / "debug/cart"), str(k), *addresses]
+            command = [str(TARGET / "debug/cart"), str(k), *addresses, *(["--found"] if k == 1 else [])]
             copy = stack.enter_context(subprocess.Popen(command, cwd=project, stdout=file, stderr=file))
             stack.callback(copy.kill)
         deadline = time.monotonic() + PATIENCE

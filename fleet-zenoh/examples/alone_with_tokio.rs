@@ -29,6 +29,11 @@ impl Body for Cart {
     fn pose(&self) -> Pose {
         self.0.into()
     }
+
+    /// Return `true` only if a watchdog stops the robot when this program dies.
+    fn stops_by_itself(&self) -> bool {
+        false
+    }
 }
 
 async fn inspect(fleet: &Fleet) -> Result<(), Failure> {

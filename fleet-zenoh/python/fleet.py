@@ -206,6 +206,14 @@ class Fleet:
         """Retires a robot that is switched off, and off the floor. Its floor and its resources are free at once."""
         return self.ask("retire", {"robot": robot})
 
+        def found(self) -> Json:
+        """Begins a new fleet without servers, whose settings have `succession.require_founding`."""
+        return self.ask("found", {})
+
+    def recover(self, witness: str) -> Json:
+        """Recovers a fleet that has lost its majority for good, from a `witness` that has kept its data folder."""
+        return self.ask("recover", {"from": witness})
+
     def charge(self, robots: Iterable[str]) -> Json:
         """Sends robots to charge. Each finishes the task that it has begun, charges, and then works again."""
         return self.ask("charge", {"robots": list(robots)})

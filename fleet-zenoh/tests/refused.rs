@@ -230,6 +230,8 @@ fn an_observer_that_submits_and_an_operator_under_another_name_get_no_answer() {
         "acknowledge",
         "charge",
         "confirm-pose",
+        "found",
+        "recover",
         "change",
     ] {
         let key = format!("fleet/blue/ask/{verb}/eve");

@@ -113,6 +113,9 @@ pub(crate) struct Floor {
     pub(crate) waits: Vec<Wait>,
     /// The name of each closure, and its left, bottom, right and top.
     pub(crate) closures: Vec<(String, [f64; 4])>,
+    /// The robots that are inside a closure, or may be too near to stop, each with the name of the closure.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(crate) caught: Vec<(String, String)>,
 }
 
 /// The radius of a robot, and its room: x, y, and the metres that it holds around the line that ends there.

@@ -67,7 +67,8 @@ function haltItem(halt) {
   const since = at === null ? "" : ` since ${clock(at)} (${roughly(Math.max(0, state.fleet.now - at))})`;
   return el("li", { "data-key": name }, actions(endButton(name)),
     locked ? el("b", {}, "Locked. ") : null, [whom].flat(Infinity), why ? `: ${why}` : null,
-    el("small", {}, `By ${haltAuthor(halt)}${since} · `, el("span", {}, name)));
+    el("small", {}, `By ${haltAuthor(halt)}${since} · `, el("span", {}, name)),
+    halt.lacks_majority ? el("small", { class: "late" }, " No majority is heard: robots out of reach may lack this halt.") : null);
 }
 
 // For the details of a robot.

@@ -58,12 +58,14 @@ function renderTraffic() {
   const { floor } = state.fleet;
   $("traffic-panel").hidden = !floor;
   if (!floor) return;
-  const { ways, waits, closures, sightings = [] } = floor;
+  const { ways, waits, closures, sightings = [], caught = [] } = floor;
   const wait = ({ robot, seconds, other, why }) => el("li", { "data-key": `robot ${robot}` },
     robotLink(robot), other ? [" waits for ", robotLink(other)] : ` ${why ?? "waits"}`, " ", el("small", {}, `(${roughly(seconds)})`));
   update($("traffic"),
     el("li", { "data-key": "all" }, `${count(ways.length)} with a granted way, ${count(waits.length)} waiting`),
     closures.map(([name]) => el("li", { "data-key": `closure ${name}` }, mark("broken", "box", `${name} is closed`), " ", openButton(name))),
+    caught.map(([robot, name]) => el("li", { "data-key": `caught ${robot} ${name}` }, robotLink(robot), ` is inside ${name}, or may be too near to stop`)),
+
     sightings.slice(0, WAITS_SHOWN).map(([robot, [x, y]], k) => el("li", { "data-key": `sighting ${k}` }, robotLink(robot), ` may be at ${placeText([x, y])}`)),
     waits.slice(0, WAITS_SHOWN).map(wait));
 }

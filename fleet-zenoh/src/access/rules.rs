@@ -168,6 +168,8 @@ const OPERATOR: &[Grant] = &[from_it(
         "ask/acknowledge/{id}",
         "ask/charge/{id}",
         "ask/confirm-pose/{id}",
+        "ask/found/{id}",
+        "ask/recover/{id}",
         "ask/change/{id}",
     ],
 )];

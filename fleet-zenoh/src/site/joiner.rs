@@ -22,7 +22,7 @@ use super::links::Neighbours;
 use super::map::{self, Follower, OnMap, Planner, RobotMap};
 use super::member::{Member, Network};
 use super::node::{self, Disk};
-use super::{Error, ErrorKind, Fleet, first_witnesses, keys, session, traffic};
+use super::{Error, ErrorKind, Fleet, first_witnesses, keys, news, session, traffic};
 use crate::link::Metered;
 use crate::{FleetId, Runner, Seat, Tls, ZenohSettings, ZenohTransport, monotonic};
 
@@ -109,6 +109,9 @@ impl Joiner {
         node.set_cut_off(settings.cut_off);
         if let Some(succession) = succession {
             node.manage_witnesses(succession);
+        }
+        if settings.succession.require_founding {
+            node.require_founding();
         }
         if !settings.names_orchestrators {
             node = node.newcomer(node::process());
@@ -223,7 +226,11 @@ impl Joiner {
         let on_event = move |event: Event, turn: &mut Turn<'_>| {
             given_names.follow(&event, turn.node);
             names::note_event(&event, turn.node);
+            if event == Event::WatchdogAssumed {
+                warn!("{}", news::WATCHDOG_ASSUMED);
+            }
             on_event(&event, turn);
+
             if matches!(&event, Event::Joined { heard, .. } if heard.is_empty()) && link.tls.is_some() {
                 let link = link.clone();
                 let look =

@@ -1,11 +1,16 @@
 //! What a robot logs of its node's events.
 
+use fleet_core::output::Outside;
 use fleet_core::{Event, NodeId};
 use fleet_site::names;
+use fleet_site::protocol::ForeignFolder;
 use tracing::{error, info, warn};
 
 use super::fleet::robot_name;
 use super::{map, traffic};
+
+pub(super) const WATCHDOG_ASSUMED: &str = "the body counts as having a watchdog only by default: implement \
+    `stops_by_itself`, and return `true` only if it stops when this program dies";
 
 /// Logs what people must know to get a robot into its fleet.
 pub(super) fn log(name: &str, event: &Event) {
@@ -14,12 +19,7 @@ pub(super) fn log(name: &str, event: &Event) {
             "{name}: no orchestrator has answered yet: check link.connect, and that their access.json lists this robot"
         ),
         Event::Joined { boot, .. } => info!("{name} takes part in the fleet, start {boot}"),
-        Event::KeptOut(why) if !map::is_about_map(event) => {
-            error!(
-                "{name} is kept out of the fleet: {}",
-                names::readable(&why.to_string())
-            );
-        }
+        Event::KeptOut(why) if !map::is_about_map(event) => error!("{}", kept_out(name, why)),
         Event::RobotRefused(robot) => {
             error!("{}", traffic::refused(&robot_name(*robot)));
         }
@@ -29,6 +29,16 @@ pub(super) fn log(name: &str, event: &Event) {
             None => {}
         },
     }
+}
+
+/// Returns why the node with this `name` does not take part, and what to do.
+pub fn kept_out(name: &str, why: &Outside) -> String {
+    let commands = match why {
+        Outside::NotFounded => ". See `fleetctl found` and `fleetctl recover`",
+        _ => "",
+    };
+    let why = names::readable(&why.to_string());
+    format!("{name} is kept out of the fleet: {why}{commands}")
 }
 
 /// The names of `nodes`, for people.
@@ -49,7 +59,7 @@ pub fn about_witnesses(event: &Event) -> Option<(bool, String)> {
         }
         Event::MajorityLost(silent) => {
             let text = format!(
-                "no majority of the witnesses answers, so none can be replaced and no task is accepted: mend this robot's link, or start {} again with their data folders",
+                "no majority of the witnesses answers, so none can be replaced and no task is accepted: mend this robot's link, or start {} again with their data folders. If they are gone for good, see `fleetctl recover`",
                 list(silent)
             );
             (true, text)
@@ -60,6 +70,14 @@ pub fn about_witnesses(event: &Event) -> Option<(bool, String)> {
                 list(&[*witness])
             );
             (false, text)
+        }
+        Event::Stranger(stranger) => (true, ForeignFolder::of(*stranger).to_string()),
+        Event::NotAccepted(task) => {
+            let text = format!(
+                "only a minority of the witnesses has taken {}, and it cannot be passed on: submit it again, unless it is done",
+                names::task(*task)
+            );
+            (true, text)
         }
         Event::LinkTooNarrow => {
             let text = "the link is too narrow for this fleet: widen it, or raise timing.heartbeat";

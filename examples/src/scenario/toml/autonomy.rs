@@ -31,6 +31,12 @@ impl Autonomy {
         document: &Document<'_>,
     ) -> Result<Self, Wrong> {
         let (table, mut succession) = (&file.succession, Succession::default());
+        if table.require_founding {
+            return Err(Wrong::new(
+                "succession.require_founding",
+                "is for real robots: a simulated fleet is always new, so leave it out",
+            ));
+        }
         if let Some(after) = table.after {
             succession = succession.after(values::seconds("succession.after", after)?);
         }

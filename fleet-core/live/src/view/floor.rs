@@ -37,7 +37,12 @@ impl View<'_> {
                 .map(|(at, metres)| [at.x(), at.y(), *metres].map(rounded));
             discs.map(|disc| (self.names.robot(holder.robot), disc))
         });
+        let caught = floor.holders.iter().flat_map(|holder| {
+            let closures = holder.closures.iter();
+            closures.map(|closure| (self.names.robot(holder.robot), closure.clone()))
+        });
         Floor {
+            caught: caught.collect(),
             sightings: sightings.collect(),
             rooms: rooms
                 .map(|holder| (self.names.robot(holder.robot), room(holder)))

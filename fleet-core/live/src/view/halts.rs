@@ -10,7 +10,7 @@ use super::View;
 impl View<'_> {
     pub(super) fn halts(&self) -> Vec<HaltRecord> {
         let record = |halt: &Halt| {
-            let mut record = HaltRecord::of(halt);
+            let mut record = HaltRecord::listed_by(halt, self.node);
             record.robots = halt.robots().map(|robot| self.names.robot(robot)).collect();
             record.resumed = halt.released().map(|robot| self.names.robot(robot)).collect();
             record

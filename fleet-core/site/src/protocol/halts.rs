@@ -1,7 +1,7 @@
 //! Who has halted what, and why.
 
-use fleet_core::UtcTime;
 use fleet_core::halt::Halt;
+use fleet_core::{Node, UtcTime};
 use serde::{Deserialize, Serialize};
 
 use crate::names;
@@ -28,6 +28,9 @@ pub struct HaltRecord {
     pub why: Option<String>,
     /// When it was given, in seconds since 1970, if that is known.
     pub at: Option<f64>,
+    /// Whether the node that lists it hears no majority of the witnesses. The rest of the fleet may lack the halt then.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub lacks_majority: bool,
 }
 
 impl HaltRecord {
@@ -35,6 +38,14 @@ impl HaltRecord {
     pub fn covers(&self, robot: &str) -> bool {
         let has = |robots: &[String]| robots.iter().any(|other| other == robot);
         (self.all || has(&self.robots)) && !has(&self.resumed)
+    }
+
+    /// Describes a `halt` that `node` lists.
+    pub fn listed_by(halt: &Halt, node: &Node) -> Self {
+        HaltRecord {
+            lacks_majority: !node.hears_majority(),
+            ..HaltRecord::of(halt)
+        }
     }
 
     /// Describes a halt of a node.
@@ -49,6 +60,7 @@ impl HaltRecord {
             by: given(halt.author()),
             why: given(halt.reason()),
             at: halt.since().map(UtcTime::as_secs_f64),
+            lacks_majority: false,
         }
     }
 }

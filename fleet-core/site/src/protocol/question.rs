@@ -80,10 +80,14 @@ pub enum Verb {
     ConfirmPose,
     /// Asks which robot would do a task, and when it would end.
     Estimate,
+    /// Founds a fleet without servers.
+    Found,
+    /// Recovers a fleet without servers that has lost its majority.
+    Recover,
 }
 
 impl Verb {
-    const ALL: [(Verb, &str); 27] = [
+    const ALL: [(Verb, &str); 29] = [
         (Verb::Submit, "submit"),
         (Verb::Cancel, "cancel"),
         (Verb::Drain, "drain"),
@@ -111,6 +115,8 @@ impl Verb {
         (Verb::Retire, "retire"),
         (Verb::ConfirmPose, "confirm-pose"),
         (Verb::Estimate, "estimate"),
+        (Verb::Found, "found"),
+        (Verb::Recover, "recover"),
     ];
 
     /// Returns all verbs.

@@ -8,6 +8,7 @@ use fleet_core::{Node, Phase, RobotId, Strategy, Time};
 use fleet_maps::SiteMap;
 use serde::{Deserialize, Serialize};
 
+use super::founding::ForeignFolder;
 use super::halts::HaltRecord;
 use super::health::Health;
 use super::loads::StrandedLoad;
@@ -118,6 +119,9 @@ pub struct Status {
     /// The orchestrators that were away for too long. Each gets its tasks anew when it is back.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub left_behind: Vec<String>,
+    /// The robots in reach whose data folders are not of this fleet.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub foreign_folders: Vec<ForeignFolder>,
 }
 
 impl Status {
@@ -166,6 +170,7 @@ impl Status {
             misses: node.silent_witnesses().filter_map(observed).collect(),
             journal_fails: node.journal_fails(),
             left_behind: node.left_behind().map(names::node).collect(),
+            foreign_folders: node.strangers().map(ForeignFolder::of).collect(),
             orchestrator: names::node(node.id()),
             boot: node.boot(),
             ready: Some(node.is_ready()),
@@ -192,7 +197,10 @@ impl Status {
             robot.halts = covering.map(|halt| halt.id().to_string()).collect();
             robot.stands_still = (!robot.halts.is_empty()).then(|| node.stands_still(id));
         }
-        self.halts = halts.iter().map(HaltRecord::of).collect();
+        self.halts = halts
+            .iter()
+            .map(|halt| HaltRecord::listed_by(halt, node))
+            .collect();
     }
 
     /// Returns whether the orchestrator has its memory. Otherwise the status can lack tasks and robots.

@@ -113,6 +113,9 @@ pub struct ClosedRegion {
     /// The level, if the map has levels.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub level: Option<String>,
+    /// The robots that are inside, or that still hold a way into it and may be too near to stop.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub robots: Vec<String>,
 }
 
 /// The time that robots have lost at one place.
@@ -133,10 +136,15 @@ impl Traffic {
     pub fn of(floor: &FloorView, map: &SiteMap) -> Self {
         let closure = |closure: &Closure| {
             let [one, other] = closure.corners.map(|corner| map.locate(corner));
+            let near = floor
+                .holders
+                .iter()
+                .filter(|holder| holder.closures.contains(&closure.name));
             ClosedRegion {
                 name: closure.name.clone(),
                 region: [one.point.x(), one.point.y(), other.point.x(), other.point.y()],
                 level: one.level.map(str::to_owned),
+                robots: near.map(|holder| names::robot(holder.robot)).collect(),
             }
         };
         let mut lost = floor.lost.clone();

@@ -291,6 +291,10 @@ impl Settings {
         let rules = self
             .succession
             .rules(&self.config.witnesses, self.tls.is_some())?;
+        if self.succession.require_founding && !self.is_among_robots && self.names_orchestrators {
+            let why = "is for a fleet whose witnesses are robots, and these settings name orchestrators";
+            return Err(Wrong::new("succession.require_founding", why));
+        }
         Ok(match (self.is_among_robots, self.names_orchestrators) {
             (true, _) => rules,
             (false, true) => None,

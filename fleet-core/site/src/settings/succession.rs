@@ -17,6 +17,8 @@ pub struct SuccessionTable {
     pub after: Option<f64>,
     /// The robots that may become witnesses, beside the first ones. Default: all, but none with certificates.
     pub among: Option<Vec<String>>,
+    /// Whether only a person's order begins the fleet, so that empty data folders never start one. Default: false.
+    pub require_founding: bool,
 }
 
 impl Default for SuccessionTable {
@@ -25,6 +27,7 @@ impl Default for SuccessionTable {
             enabled: true,
             after: None,
             among: None,
+            require_founding: false,
         }
     }
 }
@@ -35,6 +38,12 @@ impl SuccessionTable {
     /// # Errors
     /// Names the field that is wrong.
     pub fn rules(&self, first: &[NodeId], has_certificates: bool) -> Result<Option<Succession>, Wrong> {
+        if self.require_founding && !self.enabled {
+            return Err(Wrong::new(
+                "succession.require_founding",
+                "needs succession.enabled = true",
+            ));
+        }
         let mut rules = Succession::default();
         if let Some(after) = self.after {
             rules = rules.after(span("succession.after", after)?);

@@ -151,6 +151,11 @@ impl Table<'_> {
         self.order::<typed::Retire>(Verb::Retire, "Retire a robot that was taken off the floor");
         self.order::<typed::Charge>(Verb::Charge, "Send robots to charge");
         self.order::<typed::ConfirmPose>(Verb::ConfirmPose, "Say that doubted poses are right");
+        self.order::<typed::Found>(Verb::Found, "Found a fleet without servers");
+        self.order::<typed::Recover>(
+            Verb::Recover,
+            "Recover a fleet without servers that has lost its majority",
+        );
         self.order::<typed::Reopen>(Verb::Reopen, "Let other robots have the tasks of a lost robot");
         self.order::<typed::Clear>(Verb::Clear, "Say that a stranded load was taken off its robot");
         self.order::<typed::Unload>(

@@ -112,6 +112,20 @@ pub(crate) enum Command {
         #[arg(long, conflicts_with = "robots")]
         all: bool,
     },
+    /// Begin a new fleet without servers, once
+    ///
+    /// With `succession.require_founding`, robots with empty data folders wait for this order. Most of the first witnesses
+    /// must run. The order is refused if a robot in reach has the data folder of a fleet.
+    Found,
+    /// Give new witnesses to a fleet without servers that has lost most of them for good
+    ///
+    /// Tasks, halts and closures that only the lost witnesses knew are lost, so the fleet begins with a locked halt. Make
+    /// sure first that those witnesses are off: if they only lack a link, they go on as a second fleet.
+    Recover {
+        /// A witness that runs, and has kept its data folder
+        #[arg(long, value_name = "ROBOT")]
+        from: String,
+    },
     /// Update the robots group by group, while the fleet works
     #[command(subcommand)]
     Rollout(super::rollout::Rollout),

@@ -10,6 +10,8 @@ use crate::out::{self, outln};
 
 /// A robot that was silent for this many seconds is not waited for.
 const SILENT: f64 = 2.0;
+/// One name may be a misspelling of another if more than this share of their characters is the same.
+const ALIKE: f64 = 0.5;
 /// What is said of a robot that obeys a halt, and cannot tell whether its body has stopped.
 pub(super) const UNREPORTED: &str = "is halted, without a report of its body: check that it has stopped";
 
@@ -65,6 +67,26 @@ impl Halts {
 
     pub(super) fn robot(&self, name: &str) -> Option<&RobotHalt> {
         self.robots.iter().find(|robot| robot.robot == name)
+    }
+
+    /// Why a robot with this `name` cannot confirm an order, with the name that was probably meant.
+    pub(super) fn why_unknown(&self, name: &str) -> String {
+        let known = self
+            .robots
+            .iter()
+            .filter(|robot| robot.heard.is_some() && robot.robot != name);
+        let likeness = known.map(|robot| {
+            (
+                strsim::normalized_damerau_levenshtein(name, &robot.robot),
+                &robot.robot,
+            )
+        });
+        match likeness.rev().max_by(|a, b| a.0.total_cmp(&b.0)) {
+            Some((likeness, other)) if likeness > ALIKE => {
+                format!("has never reported. Did you mean {other}?")
+            }
+            _ => "has never reported".to_owned(),
+        }
     }
 
     pub(super) fn halt(&self, name: &str) -> Option<&HaltRecord> {
@@ -132,6 +154,10 @@ pub(super) fn describe(halt: &HaltRecord) -> String {
             .map(|at| format!(", since {at}")),
     );
     text.extend(halt.why.iter().map(|why| format!(": {why}")));
+    text.extend(
+        halt.lacks_majority
+            .then_some(" (no majority is heard: robots out of reach may lack this halt)"),
+    );
     text
 }
 

@@ -12,11 +12,11 @@ type Group = (&'static str, &'static [&'static str]);
 #[rustfmt::skip]
 const GROUPS: &[Group] = &[
     ("Daily work", &["status", "list", "watch", "explain", "estimate", "submit", "change", "cancel", "pause", "resume", "halt", "charge"]),
-    ("When something is stuck", &["health", "resources", "traffic", "confirm-pose", "reopen", "clear", "unload"]),
+    ("When something is stuck", &["health", "resources", "traffic", "confirm-pose", "reopen", "clear", "unload", "recover"]),
     ("Change the fleet", &["settings", "drain", "retire", "rollout"]),
     ("Look back", &["report", "events", "replay"]),
     ("Access and encryption", &["token", "certs", "keys"]),
-    ("Prepare a site", &["map", "vda", "rounds", "place", "manifests", "completions"]),
+    ("Prepare a site", &["found", "map", "vda", "rounds", "place", "manifests", "completions"]),
 ];
 /// The title of the commands that no group names.
 const OTHERS: &str = "Other commands";

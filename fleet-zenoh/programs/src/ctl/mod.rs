@@ -8,6 +8,7 @@ mod deprecated;
 mod drain;
 mod estimate;
 mod events;
+mod founding;
 mod halts;
 mod health;
 mod help;
@@ -135,6 +136,8 @@ fn obey(args: &CommandLine) -> Result<(), Failure> {
         Command::Drain(drain) => drain::drain(&asker()?, drain, json),
         Command::Estimate { file, format } => estimate::run(file, *format, args),
         Command::Events(command) => events::run(command, common, json),
+        Command::Found => founding::found(&asker()?, json),
+        Command::Recover { from } => founding::recover(&asker()?, from, json),
         Command::Explain { task } => explain(&asker()?, task, json),
         Command::Halt(halt) => pause::halt(&asker()?, halt, json),
         Command::Health(health) => health::run(&asker()?, health, json),

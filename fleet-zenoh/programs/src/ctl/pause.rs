@@ -383,7 +383,7 @@ fn look_until(asker: &Asker, mut is_final: impl FnMut(&Halts) -> bool) -> Option
 fn unconfirmed(status: Option<&Halts>, robots: &[String], resumes: bool) -> BTreeMap<String, String> {
     let why = |name: &String| match status.map(|status| status.robot(name)) {
         None => Some("the orchestrators took the order, and do not answer any more".to_owned()),
-        Some(None) => Some("has never reported".to_owned()),
+        Some(None) => Some(status?.why_unknown(name)),
         Some(Some(robot)) if robot.is(if resumes { "free" } else { "halted" }) => None,
         Some(Some(robot)) => status?
             .disk_failure()

@@ -30,7 +30,7 @@ pub(super) fn as_json(answer: &impl Serialize) {
 pub(super) fn lack_of_majority(lacks_majority: bool) {
     if lacks_majority {
         out::remark(format_args!(
-            "warning: the order is in force, but no majority of the orchestrators has stored it yet: start those that are down"
+            "warning: no majority of the orchestrators has stored it yet, so the order is in force only for the robots in reach. It is passed on when the others are back: start those that are down"
         ));
     }
 }
@@ -224,6 +224,7 @@ pub(super) fn status(statuses: &[Received<Status>], json: bool) -> Result<(), Fa
             "{name} was away for too long, and is left behind. It gets its tasks anew when it runs and hears a majority of the others"
         );
     }
+    best.foreign_folders.iter().for_each(|folder| outln!("{folder}"));
     if !best.observes.is_empty() {
         outln!("witnesses: {}", best.observes.join(", "));
     }

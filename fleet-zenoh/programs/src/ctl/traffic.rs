@@ -1,6 +1,6 @@
 //! `fleetctl traffic`.
 
-use fleet_site::protocol::{ChangeFloor, FloorHolder, GetTraffic, Location, Traffic as Floor};
+use fleet_site::protocol::{ChangeFloor, ClosedRegion, FloorHolder, GetTraffic, Location, Traffic as Floor};
 use fleet_zenoh::site::shared::traffic::refused;
 
 use super::Failure;
@@ -35,7 +35,8 @@ enum Command {
     },
     /// Keep robots out of a rectangle. This is no safety function
     ///
-    /// Robots still drive the ways that they hold already.
+    /// A robot that is inside, or too near to stop, is named, and leaves by the shortest way. A robot without a link may still
+    /// drive the way that it holds.
     Close {
         /// Any name for the closure
         name: String,
@@ -94,8 +95,21 @@ pub(super) fn run(asker: &Asker, traffic: &Traffic, json: bool) -> Result<(), Fa
             format!("{name} is open")
         }
     };
-    show::answer(&asker.ask(&order)?, json, |_| outln!("{done}"));
+    show::answer(&asker.ask(&order)?, json, |floor| {
+        outln!("{done}");
+        let closures = floor.closures.iter();
+        closures
+            .filter(|it| order.close.as_ref() == Some(&it.name))
+            .for_each(name_robots);
+    });
     Ok(())
+}
+
+fn name_robots(closure: &ClosedRegion) {
+    for robot in &closure.robots {
+        let text = format!("{robot} is inside {}, or may be too near to stop", closure.name);
+        outln!("{}", printable(&text));
+    }
 }
 
 fn print(floor: &Floor) {
@@ -140,6 +154,7 @@ fn print(floor: &Floor) {
             closure.name
         );
         outln!("closed: {}", printable(&text));
+        name_robots(closure);
     }
     for robot in &floor.refused {
         outln!("refused: {}", refused(&printable(&names::readable(robot))));

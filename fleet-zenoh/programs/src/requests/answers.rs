@@ -4,7 +4,8 @@ use fleet_core::orders::{self, Command, Progress, Refusal, Stage, TaskOutcome};
 use fleet_core::{Node, TaskId, Waiting};
 use fleet_maps::SiteMap;
 use fleet_site::protocol::{
-    self, Cleared, Drained, Freed, PoseConfirmed, Reopened, StrandedLoad, Submitted, TaskChanged, Unloading,
+    self, Cleared, Drained, Founded, Freed, HaltRecord, PoseConfirmed, Reopened, StrandedLoad, Submitted,
+    TaskChanged, Unloading,
 };
 use fleet_zenoh::Turn;
 
@@ -41,6 +42,13 @@ pub(super) fn said(given: &Given, parts: &[Progress], map: Option<&SiteMap>, tur
     match (&first.outcome.refusal, command) {
         (Some(why), Some(Command::Change(task, _))) if first.stage == Stage::Hindered => {
             said.delay = Some(format!("{}: {why}", names::task(*task)));
+        }
+        (why, Some(Command::Found | Command::Recover(_))) if first.stage != Stage::Done => {
+            let waits = || "the robots have not answered yet: ask again".to_owned();
+            said.delay = Some(
+                why.as_ref()
+                    .map_or_else(waits, |why| names::readable(&why.to_string())),
+            );
         }
         (Some(why), _) => said.refusal = Some(explain(why, given, turn.node)),
         (None, _) if !first.outcome.answer.is_empty() => {}
@@ -125,6 +133,12 @@ fn answer(
             answer.robots = outcome.robots.iter().copied().map(names::robot).collect();
             Outcome::PoseConfirmed(answer)
         }
+        [Command::Found | Command::Recover(_)] => {
+            let mut answer = Box::<Founded>::default();
+            answer.witnesses = outcome.robots.iter().copied().map(names::robot).collect();
+            answer.halt = outcome.given.as_ref().map(HaltRecord::of);
+            Outcome::Founded(answer)
+        }
         [Command::Drain(_, how)] => {
             let mut answer = Drained::default();
             (answer.robots, answer.how) = (outcome.robots.iter().copied().map(names::robot).collect(), how);
@@ -140,6 +154,7 @@ fn explain(refusal: &Refusal, given: &Given, node: &Node) -> Wrong {
         [Command::Deliver(robot, task)] => loads::explain(refusal, *robot, Some(*task), "task"),
         [Command::Unload(unload)] => loads::explain(refusal, unload.robot, unload.task, "robot"),
         [Command::Free(robot, resource)] => resources::explain(refusal, *robot, resource.as_deref()),
+        [Command::Found | Command::Recover(_)] => Some(Wrong::new("", names::readable(&refusal.to_string()))),
         _ => None,
     };
     of_command.unwrap_or_else(|| match refusal {

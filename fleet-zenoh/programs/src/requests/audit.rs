@@ -4,8 +4,8 @@
 
 use fleet_core::TaskId;
 use fleet_site::protocol::{
-    Cancelled, ChangeTask, Charging, Cleared, Drained, Freed, Paused, PoseConfirmed, RefusedTask, Reopened,
-    Submitted, TaskChanged, Unloading, Verb, to_json,
+    Cancelled, ChangeTask, Charging, Cleared, Drained, Founded, Freed, Paused, PoseConfirmed, RefusedTask,
+    Reopened, Submitted, TaskChanged, Unloading, Verb, to_json,
 };
 use fleet_zenoh::Access;
 use fleet_zenoh::audit::{Audit, AuditRecord};
@@ -33,6 +33,7 @@ pub(super) enum Outcome {
     Changed(Box<TaskChanged>),
     Freed(Freed),
     PoseConfirmed(PoseConfirmed),
+    Founded(Box<Founded>),
 }
 
 /// Sends an answer. Whether anybody still waits for it is not known.
@@ -137,6 +138,7 @@ impl Scribe {
             }
             Outcome::Charging(answer) => told(&answer.robots, "goes to charge"),
             Outcome::PoseConfirmed(answer) => told(&answer.robots, "is where its pose says"),
+            Outcome::Founded(answer) => told(&answer.witnesses, "is a witness"),
             Outcome::Freed(answer) => self.allowed_with(
                 &who,
                 verb,

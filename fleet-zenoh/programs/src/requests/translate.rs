@@ -1,8 +1,10 @@
 //! From the JSON of an order to the node's commands.
 
+use fleet_core::NodeId;
 use fleet_core::orders::{self, Command, Order, Progress, Stage};
 use fleet_site::protocol::{
-    Cancel, ChangeTask, Charge, Clear, ConfirmPose, Drain, Pause, RefusedTask, Reopen, Submit, Verb,
+    Cancel, ChangeTask, Charge, Clear, ConfirmPose, Drain, Found, Pause, Recover, RefusedTask, Reopen,
+    Submit, Verb,
 };
 use fleet_site::retirement::Roster;
 use fleet_zenoh::Turn;
@@ -14,6 +16,7 @@ use super::ids::{self, FormerId};
 use super::{application, change, loads, pause, resources, submit, traffic};
 use crate::ask::{self, Refusal};
 use crate::feed::{Clearing, Feed};
+use crate::{Wrong, names};
 
 /// An order, as its caller has sent it and as the node takes it.
 pub(super) struct Given {
@@ -143,6 +146,12 @@ fn commands(
         Verb::ConfirmPose => {
             let order = ConfirmPose::read(json)?;
             Command::ConfirmPoses((!order.all).then(|| robot_ids(&order.robots)))
+        }
+        Verb::Found => parse(json).map(|Found { .. }| Command::Found)?,
+        Verb::Recover => {
+            let Recover { from, .. } = parse(json)?;
+            let id = names::id(&from).map_err(|error| Wrong::new("from", error))?;
+            Command::Recover(NodeId::from_u128(id))
         }
         Verb::Free => resources::free(parse(json)?)?,
         _ => application::command(verb, json),

@@ -2,6 +2,7 @@
 
 use fleet_core::output::{Difference, Outside};
 use fleet_core::{Event, Node, NodeId};
+use fleet_zenoh::site::shared;
 use tracing::Level;
 
 use super::line::{Line, line};
@@ -86,10 +87,7 @@ pub fn kept_out(me: &str, outside: &Outside) -> String {
              run the copy once with --trust-copy",
             names::node(*other)
         ),
-        other => format!(
-            "{me} is kept out of the fleet: {}",
-            names::readable(&other.to_string())
-        ),
+        other => shared::news::kept_out(me, other),
     }
 }
 

@@ -127,12 +127,15 @@ impl Teller {
                     "{me} has been away for longer than timing.remember: it gets its tasks anew from the others"
                 ),
             ),
-            Event::Witnesses(_) | Event::MajorityLost(_) | Event::LeftBehind(_) | Event::LinkTooNarrow => {
-                about_witnesses(event).and_then(|(needs_person, text)| {
-                    let level = if needs_person { Level::ERROR } else { Level::INFO };
-                    line(level, "news of the witnesses", format!("{me}: {text}"))
-                })
-            }
+            Event::Witnesses(_)
+            | Event::MajorityLost(_)
+            | Event::LeftBehind(_)
+            | Event::Stranger(_)
+            | Event::NotAccepted(_)
+            | Event::LinkTooNarrow => about_witnesses(event).and_then(|(needs_person, text)| {
+                let level = if needs_person { Level::ERROR } else { Level::INFO };
+                line(level, "news of the witnesses", format!("{me}: {text}"))
+            }),
             Event::RobotJoined(_) | Event::RobotLost(_) | Event::Drained(_) => self.about_robot(event, turn),
             // All orchestrators hear of tasks: it is enough if one says so.
             _ if turn.leads() => self.about_task(event),

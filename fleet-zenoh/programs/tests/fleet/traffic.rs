@@ -1,6 +1,7 @@
 //! Traffic control with real processes. The robots' own logs of their poses say whether two have overlapped.
 
 mod bodies;
+mod closures;
 pub(crate) mod hall;
 mod large;
 mod one_answer;

@@ -105,7 +105,7 @@ impl Fleet {
     /// Submits a task. The answer comes when a majority of the witnesses has stored it. To submit the same task again
     /// changes nothing.
     pub fn submit(&self, task: Task) -> Request<()> {
-        self.order(Command::Submit(vec![task]), |_| ())
+        self.order(Command::Submit(vec![task]), |_| Ok(()))
     }
 
     /// Waits until a task is done, has failed or is cancelled, and returns that with its results. Any node may have submitted
@@ -120,10 +120,10 @@ impl Fleet {
     /// Cancels a task. Returns how it has ended: a robot may have done it first.
     pub fn cancel(&self, task: TaskId) -> Request<Phase> {
         self.order(Command::Cancel(vec![task]), |outcome| {
-            match outcome.tasks.into_iter().next() {
+            Ok(match outcome.tasks.into_iter().next() {
                 Some((_, TaskOutcome::Ended(phase))) => phase,
                 _ => Phase::Cancelled,
-            }
+            })
         })
     }
 
@@ -134,13 +134,27 @@ impl Fleet {
             true => halt.clone().by(&names::robot(self.me), halt.reason()),
             false => halt,
         };
-        let name = |outcome: Outcome| outcome.given.as_ref().map(Halt::id).unwrap_or_default();
-        self.order(Command::Halt(halt), name)
+        self.order(Command::Halt(halt), name_of_halt)
     }
 
     /// Ends halts. Prefer [`Resume::halts`], which cannot end a halt that somebody else has just given.
     pub fn resume(&self, resume: Resume) -> Request<()> {
-        self.order(Command::Resume(resume), |_| ())
+        self.order(Command::Resume(resume), |_| Ok(()))
+    }
+
+    /// Begins a new fleet whose settings have `succession.require_founding`. The answer comes when most of the first
+    /// witnesses run, and have stored the fleet's identity.
+    ///
+    /// Call this only when a person asks for it. A program that called it at each start would begin a second fleet after
+    /// its disk was lost. It gives an error if a robot in reach has the data folder of a fleet.
+    pub fn found(&self) -> Request<()> {
+        self.order(Command::Found, |_| Ok(()))
+    }
+
+    /// [Recovers](Command::Recover) a fleet that has lost the majority of its witnesses for good, `from` one that has kept
+    /// its data folder. Returns the locked halt with which the fleet begins. This too is for a person to decide.
+    pub fn recover(&self, from: RobotId) -> Request<HaltId> {
+        self.order(Command::Recover(from.node()), name_of_halt)
     }
 
     /// Lists all robots that have reported to the leader, also the lost ones.
@@ -174,7 +188,11 @@ impl Fleet {
         })
     }
 
-    fn order<T: Send + 'static>(&self, command: Command, read: fn(Outcome) -> T) -> Request<T> {
+    fn order<T: Send + 'static>(
+        &self,
+        command: Command,
+        read: fn(Outcome) -> Result<T, Error>,
+    ) -> Request<T> {
         let if_dropped = match command {
             Command::Halt(_) => IfDropped::GoesOn,
             _ => IfDropped::Ends,
@@ -182,7 +200,7 @@ impl Fleet {
         let order = Order::new(process(), command);
         self.repeater.repeat(if_dropped, move |turn| {
             let progress = turn.node.send_order(turn.now, &order, turn.travel);
-            (progress.stage == Stage::Done).then(|| check(progress.outcome).map(read))
+            (progress.stage == Stage::Done).then(|| check(progress.outcome).and_then(read))
         })
     }
 }
@@ -193,6 +211,12 @@ impl fmt::Debug for Fleet {
             .field("me", &self.me)
             .finish_non_exhaustive()
     }
+}
+
+fn name_of_halt(outcome: Outcome) -> Result<HaltId, Error> {
+    let why = "the robots are halted, but the fleet has no room for this halt with its name, lock and reason: end some halts";
+    let name = outcome.given.as_ref().map(Halt::id);
+    name.ok_or_else(|| Error::new(ErrorKind::Refused, why))
 }
 
 fn check(outcome: Outcome) -> Result<Outcome, Error> {

@@ -2,6 +2,9 @@
 
 use std::process::Command;
 
+use fleet_core::{Body, Place, Pose, Progress, Task, Time};
+use fleet_zenoh::site::{self, Joiner, RobotMap, Settings};
+
 use super::Site;
 use crate::processes::{Process, outside_of_fleets};
 
@@ -20,9 +23,36 @@ const EXAMPLE: &str = include_str!("../../../../examples/alone.rs");
 fn an_example() {
     let arguments = Vec::from_iter(std::env::var("EXAMPLE").unwrap().lines().map(str::to_owned));
     match &arguments[..] {
+        [file, flag] if flag == "--default-body" => run_with_defaults(file),
         [file] => with_tokio::run(file).unwrap(),
         all => plain::run(all).unwrap(),
     }
+}
+
+/// A body that does not say whether it stops by itself.
+struct Statue;
+
+impl Body for Statue {
+    fn drive(&mut self, _to: Place) {}
+
+    fn work(&mut self, _task: &Task, _stop: usize) {}
+
+    fn halt(&mut self) {}
+
+    fn look(&mut self, _now: Time) -> Progress {
+        Progress::Finished
+    }
+
+    fn pose(&self) -> Pose {
+        Place::at(0.0, 0.0).into()
+    }
+}
+
+fn run_with_defaults(file: &str) {
+    site::log_to_stderr();
+    let (settings, stop) = (Settings::read(file).unwrap(), site::stop_on_signal().unwrap());
+    let joiner = Joiner::new(&settings, &RobotMap::open(&settings).unwrap()).unwrap();
+    joiner.start(|| Statue, &stop).unwrap().run(&stop).unwrap();
 }
 
 fn start(site: &Site, k: usize, arguments: &[String]) -> Process {
@@ -39,8 +69,10 @@ fn start(site: &Site, k: usize, arguments: &[String]) -> Process {
 #[test]
 fn five_copies_of_the_example_each_find_a_task_and_get_its_result() {
     let site = Site::new("alone-example", 5, false, "");
-    let copy = |k: usize| start(&site, k, &[&[k.to_string()], &site.addresses[1..]].concat());
-    let copies = Vec::from_iter((1..=5).map(copy));
+    let arguments = |k: usize| [&[k.to_string()], &site.addresses[1..]].concat();
+    let mut copies = Vec::from_iter((1..=4).map(|k| start(&site, k, &arguments(k))));
+    site.until_says("r1", "its data folder is empty");
+    copies.push(start(&site, 5, &[arguments(5), vec!["--found".into()]].concat()));
     for k in 1..=5 {
         site.until_says(
             &format!("r{k}"),
@@ -50,7 +82,8 @@ fn five_copies_of_the_example_each_find_a_task_and_get_its_result() {
     copies.iter().for_each(|copy| copy.signal("TERM"));
     for (k, copy) in (1..).zip(copies) {
         copy.end();
-        assert!(site.said(&format!("r{k}")).contains("drains"));
+        let said = site.said(&format!("r{k}"));
+        assert!(said.contains("drains") && !said.contains("watchdog"), "{said}");
     }
 }
 
@@ -75,6 +108,14 @@ fn the_example_with_tokio_awaits_tasks_and_hears_the_others() {
             .into_iter()
             .find(|name| site.said(name).contains("\"hello\""))
     });
+}
+
+#[test]
+fn a_body_that_says_nothing_of_a_watchdog_is_warned() {
+    let site = Site::new("alone-watchdog", 1, false, "");
+    let file = site.file("r1", "toml").display().to_string();
+    let _robot = start(&site, 1, &[file, "--default-body".into()]);
+    site.until_says("r1", "implement `stops_by_itself`");
 }
 
 #[test]

@@ -1,7 +1,9 @@
 //! Fleets of robots without a server.
 
 mod examples;
+mod founding;
 mod handle;
+mod handover;
 mod laptop;
 mod recorded;
 mod replacement;

@@ -1,0 +1,39 @@
+//! `found` and `recover`.
+
+use fleet_site::protocol::{Found, Recover};
+
+use super::asker::Asker;
+use super::{Failure, halts, show};
+use crate::out::outln;
+
+const LOSSES: &str = "\
+This may be lost: the tasks, halts and closures that only the former witnesses knew. A task that they saw end may be done again.
+Before you end the halt:
+1. Switch the former witnesses off, and take every robot that does not report off the floor.
+2. Compare `fleetctl status`, `fleetctl traffic` and `fleetctl list` with the site, and give missing orders again.
+3. Check which robots carry a load.";
+
+pub(super) fn found(asker: &Asker, json: bool) -> Result<(), Failure> {
+    show::answer(&asker.ask(&Found::default())?, json, |answer| {
+        outln!(
+            "the fleet is founded, with the witnesses {}",
+            answer.witnesses.join(", ")
+        );
+    });
+    Ok(())
+}
+
+pub(super) fn recover(asker: &Asker, from: &str, json: bool) -> Result<(), Failure> {
+    show::answer(&asker.ask(&Recover::new(from))?, json, |answer| {
+        let witnesses = answer.witnesses.join(", ");
+        outln!("the fleet is recovered from {from}, with the witnesses {witnesses}\n{LOSSES}");
+        if let Some(halt) = &answer.halt {
+            outln!(
+                "all robots stand under {}; {}",
+                halt.name,
+                halts::how_to_end(&halt.name)
+            );
+        }
+    });
+    Ok(())
+}
