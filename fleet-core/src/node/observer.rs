@@ -166,7 +166,7 @@ impl Parts<'_> {
         // The witnesses may have forgotten tasks that are still open here.
         if observer
             .led
-            .take_if(|led| now.since(*led) > cx.config.keep)
+            .take_if(|led| now.since(*led) > cx.config.keep.max(cx.config.suspicion))
             .is_some()
         {
             *self.coordinator = Some(Coordinator::new(self.id, self.boot, cx.config));

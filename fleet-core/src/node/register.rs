@@ -254,11 +254,14 @@ impl Register {
             .rival
             .filter(|rival| rival.outdated && rival.process == other.process);
         let starts = if others.is_some() { 2 } else { 1 };
-        // Nothing was done under the count of one that has only waited.
+        // Nothing was done under the count of one that has only waited, or under a count that it has not taken.
         let keeps_count = known.only_waited_after(other) && known.worked.is_none_or(|boot| boot < other.boot);
         let free = match keeps_count {
             true => other.boot,
-            false => known.boot.saturating_add(starts).max(other.boot),
+            false => known
+                .boot
+                .saturating_add(starts - u32::from(!known.counted))
+                .max(other.boot),
         };
         met.admission.boot = free;
         let silence = now.since(known.heard);
@@ -539,6 +542,20 @@ mod tests {
         }
         let met = register.meet(ROBOT, &introduction(5, 0), now, &config);
         assert_eq!((met.admission.rival, met.admission.boot), (None, 6));
+    }
+
+    #[test]
+    fn late_frames_of_ended_starts_cost_the_next_start_neither_its_count_nor_its_memory() {
+        let config = Config::new(NodeId::from_u128(1));
+        let (mut register, now) = (Register::new(), Time::from_secs(9));
+        let start = |process, boot| Introduction {
+            boot,
+            inside: false,
+            ..introduction(process, 0)
+        };
+        register.meet(ROBOT, &start(5, 4), now, &config);
+        assert_eq!(register.meet(ROBOT, &start(8, 3), now, &config).admission.boot, 5);
+        assert_eq!(register.meet(ROBOT, &start(2, 5), now, &config).admission.boot, 5);
     }
 
     #[test]

@@ -217,6 +217,20 @@ fn a_witness_with_an_empty_disk_learns_only_from_a_majority() {
 }
 
 #[test]
+fn a_halt_that_an_empty_witness_takes_while_it_waits_reaches_the_fleet() {
+    let mut fleet = founded(4);
+    fleet.wipe(1);
+    fleet.is_linked = Box::new(|from, to| from != 1 && to != 1);
+    fleet.start(1);
+    let (now, order) = (fleet.now, Order::new(1, Command::Halt(Halt::of_site())));
+    let progress = fleet.node(1).give_order(now, &order, &mut Euclidean);
+    assert!(progress.outcome.given.is_some());
+    fleet.is_linked = Box::new(|_, _| true);
+    fleet.run(30);
+    assert!((1..=4).all(|k| fleet.is_halted(k)));
+}
+
+#[test]
 fn two_empty_disks_during_a_change_are_restored_by_the_old_set() {
     let mut fleet = founded(5);
     halt_site(&mut fleet, 1);

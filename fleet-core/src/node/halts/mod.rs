@@ -87,6 +87,10 @@ impl Parts<'_> {
     pub(super) fn step_halts(&mut self, is_admitted: bool, cx: &mut Context<'_>) {
         let (halts, store) = (&mut self.extensions.halts, &self.extensions.store);
         let new = store.get(HALTS).filter(|document| document.stamp != halts.stamp);
+        if new.is_some() && self.extensions.observer.is_some() {
+            // The witnesses may forget an ended halt before the observer has seen its end.
+            halts.table = Table::default();
+        }
         new.inspect(|document| halts.table.join(document.value()));
         let has_changed = halts.table.take_change() || new.is_some();
         let is_due = halts.robots.next.take_if(|next| *next <= cx.now.time).is_some();

@@ -116,7 +116,12 @@ impl Parts<'_> {
         }
         report.halts.truncate(LISTED);
         // The witness that gave a halt may be gone, and people must be able to end it. A robot can halt only itself so.
-        for told in &report.halts {
+        let adopted = if self.extensions.observer.is_some() {
+            &[][..]
+        } else {
+            &report.halts
+        };
+        for told in adopted {
             halts
                 .table
                 .adopt(told.id, told.is_locked, robot, store::room(cx.config));

@@ -193,8 +193,13 @@ impl Node {
             return;
         }
         let own = self.extensions.lineage.identity.as_ref();
+        let is_foreign = own.is_some_and(|own| own.fleet != identity.fleet);
+        // A witness that waits for its fleet can take a halt all the same.
+        if !is_foreign && !self.is_observer() {
+            self.pack_parcels();
+        }
         // A robot of a recovered fleet stays, so that it still reports the tasks that it has finished.
-        if self.coordinator.is_some() || own.is_some_and(|own| own.fleet != identity.fleet) {
+        if self.coordinator.is_some() || is_foreign {
             self.leave(now, travel);
             // It comes back through the gate, as any node does that has just got its identity.
             self.gate.is_barred = true;

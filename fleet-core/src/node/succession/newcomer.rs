@@ -6,6 +6,7 @@
 
 use alloc::vec::Vec;
 
+use crate::edition::Edition;
 use crate::ledger::Entry;
 use crate::node::Node;
 
@@ -27,7 +28,7 @@ impl Node {
         // Without an identity the journal must stay readable for earlier builds.
         let may_mark = self.extensions.lineage.tag().is_some() && self.robot.is_some() && self.takes_part();
         let rotation = &mut self.extensions.rotation;
-        let Some(coordinator) = &mut self.coordinator else {
+        let Some(coordinator) = &self.coordinator else {
             if may_mark && rotation.no_vote_since.is_none() {
                 rotation.no_vote_since = Some(self.boot);
                 self.out.store(Entry::NoVoteSince(self.boot));
@@ -37,11 +38,17 @@ impl Node {
         if !coordinator.is_blank() {
             rotation.no_vote_since = None;
         }
-        if let Some((since, edition)) = rotation.no_vote_since.zip(rotation.edition.as_ref())
-            && !edition.witnesses.contains(&self.id)
-            && edition.offered_boot.is_some_and(|offered| since <= offered)
+        let edition = self.extensions.rotation.edition.as_ref();
+        if edition.is_some_and(|edition| self.is_new_successor(edition))
+            && let Some(coordinator) = &mut self.coordinator
         {
             coordinator.note_newcomer();
         }
+    }
+
+    /// Whether `edition` gives this node a seat in which it cannot have voted.
+    pub(crate) fn is_new_successor(&self, edition: &Edition) -> bool {
+        let starts = self.extensions.rotation.no_vote_since.zip(edition.offered_boot);
+        !edition.witnesses.contains(&self.id) && starts.is_some_and(|(since, offered)| since <= offered)
     }
 }

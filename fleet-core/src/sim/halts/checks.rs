@@ -38,6 +38,8 @@ struct Given {
 pub(super) struct Checks<'a> {
     /// By the number of the plan.
     halts: SortedMap<usize, Given>,
+    /// People can read the name of a halt, and end it, before the one who gave it has an answer.
+    ended: SortedSet<HaltId>,
     /// When each node last restarted.
     starts: SortedMap<NodeId, Time>,
     quorum: Quorum,
@@ -49,6 +51,7 @@ impl<'a> Checks<'a> {
     pub(super) fn new(storm: &Storm, observer: &'a mut dyn Observer) -> Self {
         Checks {
             halts: SortedMap::new(),
+            ended: SortedSet::new(),
             starts: SortedMap::new(),
             quorum: storm.config.quorum(),
             coverage: Coverage::default(),
@@ -70,6 +73,9 @@ impl<'a> Checks<'a> {
     }
 
     pub(super) fn note_given(&mut self, plan: usize, name: HaltId, stored: Option<Time>) {
+        if self.ended.contains(&name) {
+            self.halts.remove(&plan);
+        }
         if let Some(halt) = self.halts.get_mut(&plan) {
             (halt.name, halt.stored) = (Some(name), halt.stored.or(stored));
             self.coverage
@@ -95,6 +101,7 @@ impl<'a> Checks<'a> {
     }
 
     pub(super) fn allow_by_name(&mut self, name: HaltId) {
+        self.ended.insert(name);
         self.halts.retain(|_, halt| halt.name != Some(name));
     }
 

@@ -21,6 +21,7 @@ use super::setup::Breakdown;
 use super::storm::{LAST, Scale, Storm};
 use super::trial::{Coverage, Verdict};
 use super::world::Sim;
+use crate::node::Node;
 
 /// Keeps these draws apart from those of the storm itself.
 const STREAM: u64 = 0x6f72_6465_7273_2121;
@@ -122,9 +123,13 @@ impl HaltStorm {
             } else if now > calm + SETTLE && people.end_all(sim, checks) {
                 return Ok(());
             } else if now > calm + SETTLE * 2 {
+                let halted = sim
+                    .nodes()
+                    .filter(|node| node.is_halted() || !node.halts().is_empty());
+                let nodes = Vec::from_iter(halted.map(Node::id));
                 return Err((
                     "H2",
-                    "a robot is still halted, although people have ended each halt by its name".into(),
+                    format!("{nodes:?} still have a halt, although people have ended each one by its name"),
                 ));
             }
         }

@@ -98,7 +98,7 @@ impl Sim {
             .flat_map(|place| place.node.left_behind())
     }
 
-    /// A witness without memory needs all others. It may be a successor that has restarted before it had learnt from them,
+    /// A witness without memory needs all others. It may be a successor that had not learnt from them when the change ended,
     /// or one that was left behind.
     /// If the rest has no majority, the fleet needs a person, who starts the lost witnesses again.
     pub(in crate::sim) fn restore_majority(&mut self, observer: &mut dyn Observer) {
@@ -107,8 +107,8 @@ impl Sim {
         let can_vote = |witness: NodeId| {
             let slot = self.index[&witness];
             let node = &self.slots[slot].node;
-            let is_newcomer =
-                !edition.witnesses.contains(&witness) && Some(node.boot()) == edition.offered_boot;
+            let is_newcomer = node.is_new_successor(&edition)
+                || (!edition.witnesses.contains(&witness) && Some(node.boot()) == edition.offered_boot);
             let is_behind = self.left_behind().any(|behind| behind == witness);
             !self.floor.is_lost(slot) && !is_behind && (is_newcomer || !node.lacks_memory())
         };
@@ -119,6 +119,7 @@ impl Sim {
             let is_flat = self.slots[slot].body.as_ref().is_some_and(|it| it.is_empty());
             if !is_flat && self.floor.bring_back(slot) {
                 self.succession.covered.push(RESCUE);
+
                 self.restart(slot, true, observer);
             }
         }
