@@ -95,7 +95,6 @@ impl Witness {
     }
 
     /// Returns the other witnesses.
-
     pub fn others(&self) -> Vec<NodeId> {
         self.peers.ids()
     }

@@ -221,7 +221,11 @@ fn a_robot_whose_drop_is_closed_keeps_its_load_and_gives_back_its_other_tasks() 
 #[test]
 fn a_robot_in_a_closure_takes_a_load_out_and_none_in() {
     for strategy in STRATEGIES {
+        // An idle robot would leave the closure at once.
+        let mut work = errand(3, STATION);
+        work.stops[0].service = Duration::from_secs(8);
         let tasks = vec![
+            (0, work),
             (5, delivery(1, [(5, 1), STATION])),
             (5, delivery(2, [STATION, (0, 0)])),
         ];

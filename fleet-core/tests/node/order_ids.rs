@@ -208,6 +208,14 @@ fn robots_are_halted_also_when_the_table_is_full() {
             None
         );
     }
+    // Locked halts also fill the room that is kept for them.
+    for id in 10..13 {
+        give(
+            &mut fleet,
+            CHIEF,
+            &long(id, Halt::of_robots([robot_id(3)]).locked(true)),
+        );
+    }
     assert_eq!(
         give(&mut fleet, CHIEF, &long(6, Halt::of_site())).outcome.refusal,
         Some(Refusal::TooManyHalts)

@@ -58,9 +58,21 @@ impl State {
 }
 
 impl Sim {
-    /// A node has taken `edition`. W1: no two nodes have different witnesses under one number.
+    /// A node has taken `edition`. W1: no two nodes have different witnesses under one number, and W2: they are of this fleet.
     pub(in crate::sim) fn follow_edition(&mut self, edition: &Edition) {
         let state = &mut self.succession;
+        if edition
+            .quorum()
+            .all()
+            .iter()
+            .any(|node| !self.index.contains_key(node))
+        {
+            state.broken = Some((
+                "W2",
+                format!("a node has taken {edition:?}, which is of another fleet"),
+            ));
+            return;
+        }
         if let Some(known) = state.editions.get(&edition.number) {
             if known.quorum() != edition.quorum() {
                 state.broken = Some(("W1", format!("one node has {known:?}, another {edition:?}")));
