@@ -325,8 +325,8 @@ pub enum Event {
     /// The queue of the transport stays full, although this node has slowed its repeats down as far as it can. The link is
     /// too narrow for this fleet, or its queue too short: widen it, or raise [`Config::heartbeat`](crate::Config::heartbeat).
     LinkTooNarrow,
-    /// This node has met one that is [not of its fleet](crate::Node::strangers). A person must decide what becomes of the
-    /// tasks and halts of that node.
+    /// This node, whose fleet goes on, has met one that is [not of its fleet](crate::Node::strangers). A person must decide what
+    /// becomes of the tasks and halts of that node.
     Stranger(Stranger),
     /// A minority of the witnesses had taken this task, and the fleet has not: it is too old to be passed on, or does not fit
     /// any more. Submit it again, unless it has been done.
@@ -397,10 +397,10 @@ pub enum Outside {
     )]
     NotFounded,
     /// The journal of this node is of another fleet than the one that works around it.
-    #[error("its data folder is of another fleet, and holds {} open tasks and {} halts that the fleet here lacks: to join this fleet, empty the folder and start again", .0.tasks, .0.halts)]
+    #[error("its data folder is of another fleet, and holds {} open tasks and {} halts that the fleet here lacks: to join this fleet, move the folder aside and start again", .0.tasks, .0.halts)]
     OtherFleet(Stranger),
     /// This node was a witness, and a person has [recovered](crate::orders::Command::Recover) the fleet without it.
-    #[error("the fleet was recovered without this witness, whose data folder holds {} open tasks and {} halts that the fleet may lack: to join again, empty the folder and start again", .0.tasks, .0.halts)]
+    #[error("the fleet was recovered without this witness, whose data folder holds {} open tasks and {} halts that the fleet may lack: to join again, move the folder aside and start again", .0.tasks, .0.halts)]
     Superseded(Stranger),
 }
 

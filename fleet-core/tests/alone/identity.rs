@@ -141,6 +141,8 @@ fn a_spare_with_an_old_folder_is_kept_out_until_the_folder_is_emptied() {
             };
             assert_eq!((spare.tasks, spare.halts), (1, 1));
             assert!(fleet.events.contains(&(1, Event::Stranger(spare))));
+            let accuses = |(k, event): &(u128, Event)| *k == 6 && matches!(event, Event::Stranger(_));
+            assert!(!fleet.events.iter().any(accuses));
             assert_eq!(fleet.witnesses(4), [1, 2, 3]);
             assert!(fleet.does_task(4, 1) && starts(&fleet) == 1);
 

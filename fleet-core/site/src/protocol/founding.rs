@@ -98,7 +98,7 @@ impl std::fmt::Display for ForeignFolder {
         let ForeignFolder { robot, tasks, halts } = self;
         write!(
             f,
-            "the data folder of {robot} is not of this fleet. It holds {tasks} open tasks and {halts} halts, which this \
+            "the data folder of {robot} is of another fleet, or from before a recovery. It holds {tasks} open tasks and {halts} halts, which this \
              fleet may lack. To let {robot} join, stop it, move the folder aside, and start it again"
         )
     }

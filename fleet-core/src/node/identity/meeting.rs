@@ -215,12 +215,19 @@ impl Node {
             }
             own = self.card(now);
         }
+        // People must not be told to empty the folders of the fleet that goes on.
+        let prevails = own.majority > Majority::Absent && !own.yields_to(&other) && !self.gate.is_barred;
         let found = own.is_stranger(&other).then(|| stranger(from, &other));
         let Some(peer) = self.extensions.lineage.hear(from, now, &self.config) else {
             return;
         };
         peer.card = Some(other.into());
-        if let (None, Some(stranger)) = (core::mem::replace(&mut peer.stranger, found), found) {
+        peer.stranger = found;
+        peer.is_reported &= found.is_some();
+        if let Some(stranger) = found
+            && prevails
+            && !core::mem::replace(&mut peer.is_reported, true)
+        {
             self.out.event(Event::Stranger(stranger));
         }
     }

@@ -37,7 +37,7 @@ pub(super) fn found(
     }
     if let Some((node, _)) = cards.iter().find(|(_, card)| card.memory != Memory::Nothing) {
         return Err(Obstacle::ForGood(format!(
-            "{node} has the data folder of a fleet. To go on with that fleet, start its witnesses or recover it. To found a new one, first switch {node} off or empty its folder"
+            "{node} has the data folder of a fleet. To go on with that fleet, start its witnesses or recover it. To found a new one, first switch {node} off or move its folder aside"
         )));
     }
     let is_there = |node: NodeId| cards.get(&node).is_some_and(|card| card.edition == first);
@@ -133,7 +133,7 @@ pub(super) fn recover(
 
 fn no_source(cards: &Cards<'_>, source: NodeId) -> String {
     let why = match cards.contains_key(&source) {
-        true => "is no witness with a memory",
+        true => "does not have the data folder of a witness",
         false => "does not answer",
     };
     let witnesses = cards.iter().filter(|(_, card)| card.memory == Memory::OfWitness);
@@ -141,8 +141,8 @@ fn no_source(cards: &Cards<'_>, source: NodeId) -> String {
         .map(|(node, card)| format!("{node} with {} open tasks and {} halts", card.tasks, card.halts));
     match Vec::from_iter(described).join(", ") {
         others if others.is_empty() => format!(
-            "{source} {why}, and no running robot has the memory of a witness. Start one that has, or empty all data folders and found the fleet anew"
+            "{source} {why}, and no witness with its data folder is in reach. Start a witness that has kept its folder. If the site is new, or there is no such witness, found the fleet with empty folders"
         ),
-        others => format!("{source} {why}. These witnesses have a memory: {others}"),
+        others => format!("{source} {why}. These witnesses have kept their folders: {others}"),
     }
 }

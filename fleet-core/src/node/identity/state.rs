@@ -39,6 +39,8 @@ pub(super) struct Peer {
     pub(super) next_question: Time,
     pub(super) card: Option<Box<Card>>,
     pub(super) stranger: Option<Stranger>,
+    /// Whether people were told that it is a stranger.
+    pub(super) is_reported: bool,
 }
 
 /// An order to found or to recover the fleet, which this node carries out.
@@ -106,6 +108,7 @@ impl Lineage {
             next_question: now,
             card: None,
             stranger: None,
+            is_reported: false,
         });
         peer.heard = now;
         Some(peer)

@@ -65,7 +65,7 @@ impl Node {
     /// run an earlier build, have not [opted in](Self::manage_witnesses), or were never heard. Only a witness knows.
     pub fn succession_waits_for(&self, now: Time) -> Vec<NodeId> {
         let rotation = &self.extensions.rotation;
-        let waits = rotation.rules.is_some() && self.stored_edition().is_none();
+        let waits = rotation.rules.is_some() && !self.gate.is_barred && self.stored_edition().is_none();
         let view = self.view(now).filter(|_| waits);
         view.map(|view| rotation.unstated(&view)).unwrap_or_default()
     }

@@ -9,8 +9,8 @@ use crate::out::outln;
 const LOSSES: &str = "\
 This may be lost: the tasks, halts and closures that only the former witnesses knew. A task that they saw end may be done again.
 Before you end the halt:
-1. Switch the former witnesses off, and take every robot that does not report off the floor.
-2. Compare `fleetctl status`, `fleetctl traffic` and `fleetctl list` with the site, and give missing orders again.
+1. Take every robot that does not report off the floor. If it was a witness, switch it off.
+2. Compare the tasks, halts and closures with the site, and give missing orders again.
 3. Check which robots carry a load.";
 
 pub(super) fn found(asker: &Asker, json: bool) -> Result<(), Failure> {

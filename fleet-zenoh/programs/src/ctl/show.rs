@@ -231,7 +231,7 @@ pub(super) fn status(statuses: &[Received<Status>], json: bool) -> Result<(), Fa
     if !best.misses.is_empty() {
         let is_stale = best.misses.len() * 2 >= best.observes.len();
         let so = if is_stale {
-            ". Without a majority, this status may be out of date"
+            ". Without a majority, this status may be out of date. If these witnesses or their data folders are lost, see `fleetctl recover`"
         } else {
             ". If that lasts, start it again, or a robot that may take its place: see succession.among"
         };

@@ -1,6 +1,7 @@
 //! From the node's outcome of an order to the words of its answer.
 
 use fleet_core::orders::{self, Command, Progress, Refusal, Stage, TaskOutcome};
+use fleet_core::output::Outside;
 use fleet_core::{Node, TaskId, Waiting};
 use fleet_maps::SiteMap;
 use fleet_site::protocol::{
@@ -8,6 +9,7 @@ use fleet_site::protocol::{
     TaskChanged, Unloading,
 };
 use fleet_zenoh::Turn;
+use fleet_zenoh::site::shared::news;
 
 use super::audit::Outcome;
 use super::mistakes::refused_tasks;
@@ -192,6 +194,12 @@ fn contested(tasks: &[(TaskId, TaskOutcome)]) -> Option<String> {
 
 /// Why an order with these `pending` tasks is not confirmed.
 fn unconfirmed(pending: &[TaskId], turn: &Turn<'_>) -> String {
+    if let Some(why @ Outside::NotFounded) = turn.node.kept_out() {
+        return format!(
+            "the order is not given, because {}",
+            news::kept_out(&names::node(turn.node.id()), why)
+        );
+    }
     let Some(first) = pending.first() else {
         return NOT_STORED.to_owned();
     };

@@ -132,7 +132,10 @@ fn a_fleet_is_recovered_when_two_witnesses_never_return() {
     running.retain(|k, _| ![1, 2].contains(k));
     site.until_says("r3", "fleetctl recover");
     let said = refusal(&["recover", "--from", "r4"]);
-    assert!(said.contains("These witnesses have a memory: r3"), "{said}");
+    assert!(
+        said.contains("These witnesses have kept their folders: r3"),
+        "{said}"
+    );
     let answer = site.json(&["recover", "--from", "r3"]);
     assert_eq!(answer["witnesses"], json!(["r3", "r4", "r5"]));
     site.ctl(&["submit"], TASKS);
