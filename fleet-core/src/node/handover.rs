@@ -34,6 +34,8 @@ pub(crate) enum HandoverMessage {
 
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Handover {
+    /// The witnesses of the settings. They hand over too, even if they may not get a seat again.
+    pub(super) first_witnesses: Vec<NodeId>,
     parcels: VecDeque<Parcel>,
     /// The witnesses that have stored the first parcel, each with the tasks that it has refused.
     stored_by: SortedMap<NodeId, Vec<TaskId>>,
@@ -134,8 +136,9 @@ impl Parts<'_> {
         match message {
             HandoverMessage::Parcel(parcel) => {
                 let rules = self.extensions.rotation.rules.as_ref();
-                let is_believed =
-                    rules.is_some_and(|rules| rules.allows(from)) && cx.config.is_witness(self.id);
+                let was_witness = self.extensions.handover.first_witnesses.contains(&from);
+                let is_believed = rules.is_some_and(|rules| rules.allows(from) || was_witness)
+                    && cx.config.is_witness(self.id);
                 let hash = hash(&parcel);
                 if is_believed && let Some(refused) = self.take_parcel(parcel, cx) {
                     let answer = HandoverMessage::Stored(hash, refused);

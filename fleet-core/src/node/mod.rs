@@ -343,6 +343,8 @@ impl Node {
 
     fn empty(config: Config, id: NodeId) -> Result<Self, Invalid> {
         config.check()?;
+        let mut extensions = extensions::Extensions::default();
+        extensions.handover.first_witnesses.clone_from(&config.witnesses);
         Ok(Node {
             id,
             calendar: Calendar::default(),
@@ -370,7 +372,7 @@ impl Node {
             gate: Gate::open(),
             remembers: false,
             recounted: false,
-            extensions: extensions::Extensions::default(),
+            extensions,
             recorder: None,
             pauses: pause::Pauses::default(),
             meter: Meter::default(),

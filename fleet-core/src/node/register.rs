@@ -211,7 +211,7 @@ impl Register {
         // do.
         if ask.is_some() || known.ask.is_none() {
             (known.heard, known.steady) = (now, true);
-            (known.inside, known.worked) = (true, Some(boot));
+            (known.inside, known.counted, known.worked) = (true, true, Some(boot));
         }
         known.ask = ask.or(known.ask);
         match !same && asks {

@@ -3,9 +3,9 @@
 use fleet_core::halt::{Halt, Resume};
 use fleet_core::message::Drain;
 use fleet_core::orders::{Command, Order, Stage};
-use fleet_core::{Euclidean, Phase, RobotId, TaskId};
+use fleet_core::{Euclidean, Phase, RobotId, Succession, TaskId};
 
-use super::rig::{Fleet, LAPTOP, submit, task};
+use super::rig::{Fleet, LAPTOP, id, submit, task};
 
 fn locked_halt() -> Order {
     let halt = Halt::of_site().by("anna", "a person is in the cell");
@@ -156,4 +156,19 @@ fn a_robot_that_halts_again_and_again_leaves_room_for_the_halt_of_a_person() {
     let is_full = (100..200).any(|id| fleet.order(4, &halt(id)).outcome.refusal.is_some());
     assert!(is_full);
     assert_eq!(fleet.order(LAPTOP, &locked_halt()).outcome.refusal, None);
+}
+
+#[test]
+fn a_first_witness_hands_over_although_it_may_not_get_a_seat_again() {
+    let mut fleet = Fleet::new();
+    fleet.succession = Some(Succession::default().among([id(4)]));
+    let mut fleet = fleet.with_robots(5);
+    fleet.is_linked = Box::new(|from, to| from != 3 && to != 3);
+    fleet.run(5);
+    give_briefly(&mut fleet, 3, &locked_halt());
+    fleet.run(50);
+    assert_eq!(fleet.witnesses(1), [1, 2, 4]);
+    fleet.is_linked = Box::new(|_, _| true);
+    fleet.run(10);
+    assert_halts_the_site(&mut fleet, &[1, 2, 3, 4, 5], 1);
 }

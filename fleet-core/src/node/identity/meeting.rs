@@ -39,7 +39,9 @@ impl Node {
             && self.config.is_witness(self.id)
             && self.gate.asks()
             && !self.gate.register.one_lacks(to, Features::IDENTITY);
-        (lineage.is_ordered() || (is_between_witnesses && !is_sign_of_life(&outgoing.frame))).then_some(tag)
+        // During a change, a sign of life also says that the sender has caught up.
+        let counts = || !self.config.successors.is_empty() || !is_sign_of_life(&outgoing.frame);
+        (lineage.is_ordered() || (is_between_witnesses && counts())).then_some(tag)
     }
 
     /// Whether a frame with this `tag` is from this node's fleet. If it is not, the two nodes exchange their cards.

@@ -49,6 +49,7 @@ impl Node {
     /// Whether `edition` gives this node a seat in which it cannot have voted.
     pub(crate) fn is_new_successor(&self, edition: &Edition) -> bool {
         let starts = self.extensions.rotation.no_vote_since.zip(edition.offered_boot);
-        !edition.witnesses.contains(&self.id) && starts.is_some_and(|(since, offered)| since <= offered)
+        !edition.witnesses.contains(&self.id)
+            && starts.is_some_and(|(since, offered)| (since..=self.boot).contains(&offered))
     }
 }
