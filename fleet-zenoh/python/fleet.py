@@ -206,7 +206,7 @@ class Fleet:
         """Retires a robot that is switched off, and off the floor. Its floor and its resources are free at once."""
         return self.ask("retire", {"robot": robot})
 
-        def found(self) -> Json:
+    def found(self) -> Json:
         """Begins a new fleet without servers, whose settings have `succession.require_founding`."""
         return self.ask("found", {})
 
