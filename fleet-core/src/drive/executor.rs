@@ -20,6 +20,7 @@ use super::stage::{ASK_AGAIN, Goal, Job, LOOK, Stage};
 use super::trip::{Next, Trip};
 use super::work::{self, Start, Work};
 use crate::ids::TaskId;
+use crate::load::Load;
 use crate::movement::{BodyNews, Intent, Posture, Way};
 use crate::node::turn::Turn;
 use crate::node::{Report, ReportError};
@@ -90,7 +91,7 @@ impl<B: Body> Executor<B> {
             self.assumes_watchdog = node.with_turn(|turn| turn.node.warn_of_watchdog()).is_none();
         }
         self.course.set_stale(false);
-        self.note_work(now);
+        self.note_pick(now);
         self.doubts.read(now, &self.machine.body_mut().health());
         // The check comes first, because a body may act while it is looked at.
         if !matches!(self.stage, Stage::Rest | Stage::Wait(_) | Stage::Blocked(_))
@@ -214,7 +215,7 @@ impl<B: Body> Executor<B> {
 
     /// Reads the pose for a node that acts before the next step. It is not valid while the robot has none, or doubts it.
     pub(crate) fn read_pose(&mut self, now: Time) -> Pose {
-        self.note_work(now);
+        self.note_pick(now);
         self.machine.read(now);
         self.machine.pose().unwrap_or(NOWHERE.into())
     }
@@ -365,9 +366,10 @@ impl<B: Body> Executor<B> {
     }
 
     /// Call this before the body is read, so that a load which it has picked up is not taken for a fall.
-    fn note_work(&mut self, now: Time) {
-        if matches!(self.stage, Stage::Work) {
-            self.machine.note_work(now);
+    fn note_pick(&mut self, now: Time) {
+        let picks = |job: &Job| !job.task.stops()[job.stop].load.fits(&Load::default());
+        if matches!(self.stage, Stage::Work) && self.goal.job().is_some_and(picks) {
+            self.machine.note_pick(now);
         }
     }
 

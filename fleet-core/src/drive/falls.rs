@@ -1,6 +1,6 @@
 //! Whether a body lies on the floor.
 //!
-//! Either it says so, or it states a larger radius while its pose jumps by up to its length. A radius that grows with work is
+//! Either it says so, or it states a larger radius while its pose jumps by up to its length. A radius that grows at a pick is
 //! that of a load.
 
 use core::time::Duration;
@@ -43,7 +43,7 @@ impl Falls {
         }
     }
 
-    pub(super) fn note_work(&mut self, now: Time) {
+    pub(super) fn note_pick(&mut self, now: Time) {
         self.loads_until = now + LAG;
     }
 

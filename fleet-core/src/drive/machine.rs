@@ -143,8 +143,8 @@ impl<B: Body> Machine<B> {
         now < shifted + QUIET && self.motion.stood_for(shifted) > QUIET && self.motion.is_still()
     }
 
-    pub(super) fn note_work(&mut self, now: Time) {
-        self.poses.note_work(now);
+    pub(super) fn note_pick(&mut self, now: Time) {
+        self.poses.note_pick(now);
     }
 
     pub(super) fn note_bearings(&mut self, bearings: Bearings) {

@@ -163,9 +163,9 @@ impl Poses {
         self.believed.take_if(|_| self.jump.is_none());
     }
 
-    /// The body works at a stop.
-    pub(super) fn note_work(&mut self, now: Time) {
-        self.falls.note_work(now);
+    /// The body works at a stop at which it picks a load up.
+    pub(super) fn note_pick(&mut self, now: Time) {
+        self.falls.note_pick(now);
     }
 
     /// The body has got a drive.
