@@ -66,7 +66,7 @@ const LAYERS: &[(&str, &[&str])] = &[
             "protocol/checks protocol/json protocol/moment protocol/question",
             "protocol/schema",
             "protocol/change protocol/halts protocol/health protocol/loads protocol/resources protocol/robot",
-            "protocol/outcomes protocol/restore protocol/status protocol/task",
+            "protocol/founding protocol/outcomes protocol/restore protocol/status protocol/task",
             "protocol",
         ],
     ),

@@ -175,7 +175,7 @@ impl Node {
         let passage = match planted::is(Bug::NoNameCheck) {
             true => Passage::Free,
             false => {
-                if self.is_observer() {
+                if self.extensions.observer.is_some() {
                     self.gate.register.forget_if_gone(from, now, &self.config);
                 }
                 self.gate.register.pass(from, message, now, &self.config)

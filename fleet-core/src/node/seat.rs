@@ -66,7 +66,7 @@ impl Node {
     pub(super) fn fits_edition(&self, edition: &Edition) -> bool {
         let mut config = self.config.clone();
         config.set_witnesses(edition);
-        config.check().is_ok() && !(self.is_observer() && edition.names(self.id))
+        config.check().is_ok() && !(self.extensions.observer.is_some() && edition.names(self.id))
     }
 
     /// Goes by the `edition` of a fleet that is new to this node, whatever its number is. If that gives the node a seat, it lacks
@@ -79,7 +79,7 @@ impl Node {
             self.extensions.rotation.note_edition(edition.clone(), now);
         }
         self.go_by(&edition, false, now);
-        if self.is_observer() {
+        if self.extensions.observer.is_some() {
             (self.extensions.store, self.extensions.halts, self.gate.register) = Default::default();
             self.coordinator = Some(Coordinator::new(self.id, self.boot, &self.config));
         } else if edition.names(self.id) {

@@ -161,6 +161,8 @@ pub(crate) fn entry() -> impl Strategy<Value = Entry> {
         Just(Entry::Regained),
         halt().prop_map(Entry::Halt),
         any::<u32>().prop_map(Entry::Started),
+        any::<u32>().prop_map(Entry::NoVoteSince),
+        parcel().prop_map(Entry::Parcel),
         ("[a-z/]{1,20}", document_change()).prop_map(|(name, change)| Entry::Document { name, change }),
         resource_record().prop_map(Entry::Resource),
         // Only a robot makes results, so this one is read from the bytes of its fields.
@@ -168,6 +170,21 @@ pub(crate) fn entry() -> impl Strategy<Value = Entry> {
             Entry::Result(postcard::from_bytes(&postcard::to_allocvec(&fields).unwrap()).unwrap())
         }),
     ]
+}
+
+/// Only a witness packs parcels, so they are read from the bytes of their variant and its list.
+fn parcel() -> impl Strategy<Value = fleet_core::ledger::Parcel> {
+    fn bytes(variant: u8, item: impl serde::Serialize) -> Vec<u8> {
+        postcard::to_allocvec(&(variant, vec![item])).unwrap()
+    }
+    let content = prop_oneof![
+        any::<u8>().prop_map(|byte| bytes(0, byte)),
+        halt().prop_map(|flag| bytes(1, flag)),
+        (robot(), any::<u64>(), drain()).prop_map(|drain| bytes(2, drain)),
+        record().prop_map(|record| bytes(3, record)),
+        (task_id(), order()).prop_map(|order| bytes(4, order)),
+    ];
+    content.prop_map(|bytes| postcard::from_bytes(&bytes).unwrap())
 }
 
 /// Only a witness makes these records, so they are read from the bytes of their variant and fields.

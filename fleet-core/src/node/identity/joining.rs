@@ -113,11 +113,11 @@ impl Node {
                 .gate
                 .register
                 .one_lacks(Destination::Robots, Features::IDENTITY);
-        let has_quorum = self
+        let can_write = self
             .coordinator
             .as_ref()
-            .is_some_and(|it| it.witness().has_quorum(now));
-        if is_upgraded && has_quorum && self.leads(now) && self.is_ready() && !store.is_writing(IDENTITY) {
+            .is_some_and(|it| it.leads(now) && it.witness().has_quorum(now));
+        if is_upgraded && can_write && self.takes_part() && self.is_ready() && !store.is_writing(IDENTITY) {
             let identity = Identity::new(self.draw_number(now), self.calendar.at(now).utc);
             // A write that fails is tried again at the next look.
             let _ = self.with(now, travel, |parts, cx| {
@@ -195,7 +195,7 @@ impl Node {
         let own = self.extensions.lineage.identity.as_ref();
         let is_foreign = own.is_some_and(|own| own.fleet != identity.fleet);
         // A witness that waits for its fleet can take a halt all the same.
-        if !is_foreign && !self.is_observer() {
+        if !is_foreign && self.extensions.observer.is_none() {
             self.pack_parcels();
         }
         // A robot of a recovered fleet stays, so that it still reports the tasks that it has finished.

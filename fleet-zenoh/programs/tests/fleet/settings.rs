@@ -325,6 +325,7 @@ fn the_deprecated_types_lose_no_setting() {
         "enabled: true,",
         "is_among_robots: false,",
         "is_observer: false,",
+        "require_founding: false,",
         "returns: false,",
         "robots_may: [],",
         "succession: SuccessionTable {",
