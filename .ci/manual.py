@@ -70,7 +70,7 @@ ELSEWHERE = {
 if not DATA:
     ELSEWHERE["FOLDER"] = "needs published problems in FLEET_DATA"
 
-# Flags of cargo, curl, ROS 2, systemctl, fleet-etcd, the scripts in Python, and the comparison with other solvers.
+# Flags of cargo, curl, ROS 2, systemctl, fleet-etcd, `alone`, the scripts in Python, and the comparison with other solvers.
 FOREIGN = {
     "--all-targets",
     "--bench",
@@ -85,6 +85,7 @@ FOREIGN = {
     "--families",
     "--features",
     "--force-recreate",
+    "--found",
     "--ignored",
     "--key",
     "--lib",
