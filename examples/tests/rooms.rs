@@ -35,7 +35,7 @@ const LAYERS: &[(&str, &[&str])] = &[
             "domain/ids domain/time domain/ability domain/load domain/place",
             "domain/action domain/details",
             "domain/task domain/robot domain/objective domain/standing domain/epoch domain/precedence",
-            "domain/record domain/stop_result domain/regime domain/quorum domain/edition domain/identity planted",
+            "domain/overrun domain/record domain/stop_result domain/regime domain/quorum domain/edition domain/identity planted",
             "domain/bid domain/bundle domain/condition domain/holdup domain/pricing domain/waiting",
             "message wire transport journal",
             "schedule urgency travel health bandwidth",

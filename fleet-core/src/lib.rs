@@ -169,8 +169,8 @@ pub use domain::bundle;
 pub use domain::{ability, ids, limits, precedence};
 use domain::{action, custom, details, features, pricing, random, sorted, stop_result};
 use domain::{
-    bid, condition, edition, epoch, holdup, identity, invalid, load, objective, place, quorum, record,
-    regime, robot, standing, task, time, waiting,
+    bid, condition, edition, epoch, holdup, identity, invalid, load, objective, overrun, place, quorum,
+    record, regime, robot, standing, task, time, waiting,
 };
 
 pub use ability::{Abilities, Ability};
@@ -203,6 +203,7 @@ pub use objective::{Cost, Objective, Terms};
 pub use old_names::Panel;
 pub use ordered_float;
 pub use output::{Event, Output, StopReason};
+pub use overrun::Overrun;
 pub use place::{Place, Point, Pose};
 pub use precedence::PrecedenceError;
 pub use pricing::{OwnPrice, OwnTerm, PriceList, Pricing};

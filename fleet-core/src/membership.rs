@@ -8,6 +8,7 @@ use crate::config::Config;
 use crate::health::{Effect, Restriction};
 use crate::ids::{RobotId, TaskId};
 use crate::message::{Activity, Heartbeat};
+use crate::overrun::Overrun;
 use crate::place::Place;
 use crate::robot::Robot;
 use crate::sorted::{SortedMap, SortedSet};
@@ -36,6 +37,8 @@ pub struct Member {
     /// The tasks that it owns.
     pub(crate) holds: SortedSet<TaskId>,
     pub(crate) delay: Delay,
+    /// The heartbeat after which the robot last said whether it is overdue, and what it said.
+    pub(crate) overdue: (u32, Option<Overrun>),
 }
 
 /// How long a robot is expected to wait for resources.
@@ -115,6 +118,10 @@ impl Member {
     /// [link](crate::Node::link_down) has not ended since.
     pub fn is_responsive(&self, now: Time, config: &Config) -> bool {
         self.alive && !self.link_is_down && now.since(self.heard) <= config.heartbeat * 3
+    }
+
+    pub(crate) const fn overrun(&self) -> Option<Overrun> {
+        self.overdue.1
     }
 
     /// Returns where the robot will have finished its plan, and in how long from `now`.
@@ -247,6 +254,7 @@ impl Members {
             is_out_of_reach: false,
             activity: Activity::Idle,
             works_since: None,
+            overdue: (0, None),
             free: (place, now),
             holds: SortedSet::new(),
             delay: Delay::default(),

@@ -6,6 +6,7 @@
 pub(crate) mod briefing;
 mod details;
 pub(crate) mod prices;
+pub(crate) mod progress;
 mod shortlist;
 
 use alloc::string::String;

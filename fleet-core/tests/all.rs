@@ -38,6 +38,7 @@ mod planted;
 mod planted_search;
 mod precedence;
 mod prices;
+mod progress;
 mod replan;
 mod resources;
 mod roadmap;

@@ -16,6 +16,8 @@ use crate::nearest::{Pair, nearest};
 pub(super) const PERIOD: f64 = 2.0;
 /// In an assignment, one class of priority outweighs this many metres.
 const CLASS: f64 = 1e7;
+/// After this many seconds a dispatcher takes its task from a robot that cannot move, and never gives it another.
+const TIMEOUT: f64 = 60.0;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Dispatcher {
@@ -53,6 +55,8 @@ struct Run<'a, 'b> {
     now: f64,
     vehicles: Vec<Vehicle<'a>>,
     waiting: Vec<usize>,
+    /// When the robot that cannot move loses its order, and which order that is.
+    timeout: Option<(f64, usize)>,
     record: Record,
     /// Drives to chargers: when each began, its metres, and the speed.
     detours: Vec<(f64, f64, f64)>,
@@ -75,13 +79,17 @@ pub(super) fn run(
     // The rounds begin with the first task, so that a wave does not wait for one.
     let mut round = known.first().copied().unwrap_or_default();
     let mut progress = known.last().copied().unwrap_or_default();
-    while next < known.len() || !run.waiting.is_empty() {
+    while next < known.len() || !run.waiting.is_empty() || run.timeout.is_some() {
         if stop.load(Ordering::Relaxed) {
             return None;
         }
         while known.get(next).is_some_and(|known| *known <= run.now) {
             run.waiting.push(next);
             next += 1;
+        }
+        if let Some((_, order)) = run.timeout.take_if(|(at, _)| *at <= run.now) {
+            run.waiting.push(order);
+            run.waiting.sort_unstable();
         }
         let is_round = run.now >= round;
         round += if is_round { PERIOD } else { 0.0 };
@@ -122,6 +130,7 @@ impl<'a, 'b> Run<'a, 'b> {
             now: 0.0,
             vehicles: problem.robots.iter().map(vehicle).collect(),
             waiting: Vec::new(),
+            timeout: None,
             record: Record {
                 work: vec![None; problem.orders.len()],
                 metres: 0.0,
@@ -187,6 +196,12 @@ impl<'a, 'b> Run<'a, 'b> {
         let mut last = None;
         for pair in chosen {
             let (vehicle, order) = (&mut self.vehicles[pair.vehicle], &self.problem.orders[pair.order]);
+            if self.problem.overruns.immobile == Some(vehicle.robot.id()) {
+                (vehicle.free, self.timeout) = (f64::INFINITY, Some((now + TIMEOUT, pair.order)));
+                self.waiting.retain(|order| *order != pair.order);
+                last = last.or(Some(now));
+                continue;
+            }
             let begun = now + pair.metres / vehicle.robot.speed();
             vehicle.go(order.last, pair.metres + order.metres, order.service);
             let ended = vehicle.free;

@@ -31,6 +31,9 @@ const SPREAD: f64 = 4.0;
 const ALLOWED: (f64, f64) = (90.0, 300.0);
 /// In a wave, the times spread over this many seconds for each task of a robot: about as long as the wave takes.
 const ALLOWED_IN_WAVE: f64 = 50.0;
+/// Among overruns, every fifth task is critical, and is due this many seconds after its submission.
+const CRITICAL_EVERY: u128 = 5;
+const ALLOWED_CRITICAL: f64 = 150.0;
 /// The priorities of twenty tasks.
 const PRIORITIES: [(Priority, usize); 4] = [
     (Priority::Low, 4),
@@ -213,6 +216,10 @@ impl<'a> Draw<'a> {
         let end = UtcTime::from_secs_f64(at + self.random.random_range(ALLOWED.0..most));
         spec.due = end.filter(|_| self.row.has(Extra::DueTimes));
         spec.deadline = end.filter(|_| self.row.has(Extra::Deadlines));
+        if self.row.has(Extra::Overruns) && number.is_multiple_of(CRITICAL_EVERY) {
+            spec.priority = Priority::Critical;
+            spec.due = UtcTime::from_secs_f64(at + ALLOWED_CRITICAL);
+        }
         if self.row.has(Extra::Abilities) {
             // The smallest fleets lack an ability.
             let kind = Some(self.random.random_range(0..5)).filter(|kind| *kind < self.row.robots);

@@ -36,6 +36,8 @@ pub(super) struct Figures {
     pub(super) last_end: f64,
     /// The mean time from submission to the beginning of the work.
     pub(super) critical_wait: Option<f64>,
+    /// The share of the critical tasks with a due time that have not ended by then.
+    pub(super) critical_late: Option<f64>,
     /// The sums that the weights `flowtime`, `haste` and `tardiness` of an objective put a price on.
     weighted_flowtime: f64,
     hasty_flowtime: f64,
@@ -73,6 +75,13 @@ impl Figures {
         }
         figures.flowtime /= figures.done.max(1) as f64;
         figures.critical_wait = mean(&critical);
+        let is_late = |(order, work): (&Order<'_>, &Option<Work>)| {
+            let due = order.task.due()?.as_secs_f64();
+            let is_late = work.is_none_or(|work| work.ended > due);
+            (order.task.priority() == Priority::Critical).then_some(f64::from(is_late))
+        };
+        let late = problem.orders.iter().zip(&record.work).filter_map(is_late);
+        figures.critical_late = mean(&Vec::from_iter(late));
         figures
     }
 

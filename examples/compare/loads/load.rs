@@ -6,7 +6,7 @@ use fleet_examples::readers;
 use fleet_examples::scenario::{Deployment, Network, Reveal, Scenario, TimedTask};
 
 use super::draw;
-use super::rows::{ROWS, Row};
+use super::rows::{Extra, ROWS, Row};
 
 #[derive(Clone, PartialEq, Debug)]
 pub(super) enum Load {
@@ -36,6 +36,10 @@ impl Load {
                 .to_string_lossy()
                 .into_owned(),
         }
+    }
+
+    pub(super) fn has_overruns(&self) -> bool {
+        matches!(self, Load::Row(row) if row.has(Extra::Overruns))
     }
 
     /// The floor, chargers, robots and tasks, while nothing goes wrong.

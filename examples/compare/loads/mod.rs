@@ -8,6 +8,7 @@ mod load;
 mod matching;
 mod options;
 mod output;
+mod overruns;
 mod problem;
 mod results;
 mod rows;
@@ -90,6 +91,9 @@ fn write_scenarios(study: &Study, folder: &Path) -> Result<(), Error> {
                 write(&folder.join(toml::MAP_FILE), toml::MAP)?;
             }
             eprintln!("wrote {}", fleet_files::text::printable(&path.to_string_lossy()));
+            if load.has_overruns() {
+                eprintln!("warning: in that file all work ends on time, and all robots can move");
+            }
         }
     }
     Ok(())

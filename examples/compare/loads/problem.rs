@@ -4,6 +4,8 @@ use fleet_core::travel::{Euclidean, GridTravel, Travel};
 use fleet_core::{Load, Place, Robot, Task, UtcTime};
 use fleet_examples::scenario::{Floor, Scenario, TimedTask};
 
+use super::overruns::Overruns;
+
 pub(super) fn travel(floor: &Floor) -> Box<dyn Travel> {
     match floor.map() {
         Some(map) => Box::new(GridTravel::new(map.clone())),
@@ -30,6 +32,7 @@ pub(super) struct Problem<'a> {
     pub(super) robots: Vec<&'a Robot>,
     /// In the order of submission.
     pub(super) orders: Vec<Order<'a>>,
+    pub(super) overruns: Overruns,
     chargers: Vec<Place>,
     travel: Box<dyn Travel>,
 }
@@ -39,12 +42,20 @@ impl<'a> Problem<'a> {
         let mut problem = Problem {
             robots: scenario.robots.iter().map(|named| &named.robot).collect(),
             orders: Vec::new(),
+            overruns: Overruns::default(),
             chargers: scenario.chargers.iter().copied().map(Place::Point).collect(),
             travel: travel(&scenario.floor),
         };
         problem.orders = scenario.tasks.iter().map(|timed| problem.order(timed)).collect();
         problem.orders.sort_by(|a, b| a.submitted.total_cmp(&b.submitted));
         problem
+    }
+
+    pub(super) fn add_overruns(&mut self, overruns: Overruns) {
+        for order in &mut self.orders {
+            order.service += overruns.seconds(order.task);
+        }
+        self.overruns = overruns;
     }
 
     fn order(&mut self, timed: &'a TimedTask) -> Order<'a> {

@@ -1,7 +1,7 @@
 //! The loads that come with the program.
 
 use Arrivals::{Stream, Wave};
-use Extra::{Abilities, Batteries, Deadlines, DueTimes, Priorities, Visits, Warehouse};
+use Extra::{Abilities, Batteries, Deadlines, DueTimes, Overruns, Priorities, Visits, Warehouse};
 use Places::{Clustered, Even, Stations};
 
 /// When tasks come.
@@ -32,6 +32,7 @@ pub(super) enum Extra {
     Deadlines,
     Batteries,
     Abilities,
+    Overruns,
 }
 
 /// One kind of load, and its size.
@@ -64,7 +65,7 @@ const fn row(
 
 pub(super) const WAVE: Row = row("wave", (30, 50), Wave, Even, &[]);
 
-pub(super) const ROWS: [Row; 22] = [
+pub(super) const ROWS: [Row; 23] = [
     row("calm", (10, 12), Stream(0.4), Even, &[]),
     row("busy", (10, 20), Stream(0.7), Even, &[]),
     row("overload", (10, 20), Stream(1.3), Even, &[Priorities]),
@@ -77,6 +78,7 @@ pub(super) const ROWS: [Row; 22] = [
     row("deadlines", (10, 15), Stream(0.8), Even, &[Deadlines]),
     row("batteries", (8, 20), Stream(0.5), Even, &[Batteries]),
     row("abilities", (9, 15), Stream(0.6), Even, &[Abilities]),
+    row("overruns", (10, 20), Stream(0.35), Even, &[Overruns]),
     row("wave-10", (12, 10), Wave, Even, &[]),
     row("wave-visits", (8, 25), Wave, Even, &[Visits]),
     row("wave-clusters", (8, 25), Wave, Clustered, &[Priorities]),
@@ -112,6 +114,7 @@ impl Row {
             Deadlines => "deadlines",
             Batteries => "batteries",
             Abilities => "mixed abilities",
+            Overruns => "work that overruns, a robot that cannot move, critical orders with due times",
         });
         let words: Vec<&str> = [arrivals.as_str(), places].into_iter().chain(extras).collect();
         words.join(", ")

@@ -19,6 +19,7 @@ const PATIENCE: Duration = Duration::from_secs(3_600);
 pub(super) fn run(setup: Setup, problem: &Problem<'_>, stop: &AtomicBool) -> Result<Option<Figures>, String> {
     let (began, cpu) = (Instant::now(), cpu_seconds());
     let mut sim = Sim::new(setup).map_err(|error| error.to_string())?;
+    problem.overruns.apply(&mut sim);
     let mut seen = Seen::default();
     while !sim.is_over() {
         let until = match sim.coming() {

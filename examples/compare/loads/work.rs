@@ -8,6 +8,7 @@ use fleet_examples::program::in_parallel;
 use super::baseline::{self, Dispatcher};
 use super::bound::Bound;
 use super::figures::Figures;
+use super::overruns::Overruns;
 use super::problem::Problem;
 use super::simulated;
 use super::study::Study;
@@ -85,6 +86,9 @@ pub(super) fn run(
 fn run_piece(study: &Study, piece: Piece, stop: &AtomicBool) -> Result<Option<Done>, String> {
     let scenario = study.loads[piece.load].scenario(piece.seed)?;
     let mut problem = Problem::new(&scenario);
+    if study.loads[piece.load].has_overruns() {
+        problem.add_overruns(Overruns::draw(&scenario));
+    }
     if let Some((objective, strategy)) = piece.fleet {
         let setup = study.setup(
             &scenario,

@@ -135,7 +135,7 @@ impl Period {
         let robots = roster.members().map(|member| member.robot().id());
         for condition in robots.filter_map(|robot| node.condition(now, robot)) {
             *match condition {
-                Condition::Travelling | Condition::Working => &mut self.busy,
+                Condition::Travelling | Condition::Working | Condition::Overdue(_) => &mut self.busy,
                 Condition::Waiting(_)
                 | Condition::WaitingForCharger(_)
                 | Condition::WaitingToBegin(_)

@@ -7,6 +7,7 @@ use alloc::vec::Vec;
 use uuid::Uuid;
 
 use crate::ids::{RobotId, TaskId};
+use crate::overrun::Overrun;
 use crate::place::Point;
 
 /// A sentence names this many holders of a resource, and counts the others.
@@ -67,6 +68,9 @@ pub enum Condition {
     DoubtedPose(PoseDoubt),
     /// A person steers the body, so it gets no command.
     Manual,
+    /// The work at the robot's stop takes longer than planned, or the body does not move although it tries to. This comes
+    /// before `Working` and `Travelling`, and has their [names](Self::name).
+    Overdue(Overrun),
 }
 
 /// The two places of a body whose pose is doubted.
@@ -208,7 +212,8 @@ impl Condition {
             Condition::GoingToCharger => "going to a charger",
             Condition::Charging => "charging",
             Condition::Working => "working",
-            Condition::Travelling => "travelling",
+            Condition::Overdue(overrun) if overrun.planned_work().is_some() => "working",
+            Condition::Travelling | Condition::Overdue(_) => "travelling",
             Condition::Unhealthy | Condition::WrongLoad(_) => "in bad health",
             Condition::Drained => "out of service",
             Condition::Idle => "idle",
@@ -240,6 +245,7 @@ impl Condition {
             Condition::Blocked(blockage) => blockage.describe(name),
             Condition::Obstructed(obstacle) => obstacle.describe(),
             Condition::WrongLoad(mismatch) => mismatch.describe().to_string(),
+            Condition::Overdue(overrun) => overrun.describe(),
             Condition::Fallen => "has fallen: halt it, and stand it up".to_string(),
             Condition::DoubtedPose(PoseDoubt {
                 believed, reported, ..

@@ -1,4 +1,4 @@
-//! What a task has beyond its plain fields: a name, and the actions and headings of its stops.
+//! What a task has beyond its plain fields: a name, the actions and headings of its stops, and which may be interrupted.
 
 use alloc::format;
 use alloc::string::{String, ToString};
@@ -21,13 +21,16 @@ pub(crate) struct Details {
     /// In the same way.
     #[serde(skip)]
     pub(crate) headings: Headings,
+    /// How many of the first stops may be interrupted.
+    #[serde(skip)]
+    pub(crate) interruptible: usize,
 }
 
 pub(crate) type Headings = Vec<(usize, OrderedFloat<f64>)>;
 
 impl Details {
     pub(crate) const fn is_empty(&self) -> bool {
-        self.name.is_none() && self.actions.is_empty() && self.headings.is_empty()
+        self.name.is_none() && self.actions.is_empty() && self.headings.is_empty() && self.interruptible == 0
     }
 
     /// Checks the details of a task with this many `stops`, and puts the actions in order.
@@ -52,6 +55,7 @@ impl Details {
         if let Some(pair) = self.actions.windows(2).find(|pair| pair[0].0 == pair[1].0) {
             return Err(Invalid::new("actions", Problem::Duplicate(pair[0].0.to_string())));
         }
+        at_most("interruptible", self.interruptible, stops)?;
         at_most("actions", self.action_bytes(), limits::TASK_ACTION_BYTES)?;
         self.headings.order_by_key(|(stop, _)| *stop);
         self.headings.dedup_by_key(|(stop, _)| *stop);
@@ -80,6 +84,10 @@ impl Details {
 
     /// The most bytes that the details add to a task in a frame.
     pub(crate) fn size_bound(&self) -> usize {
-        32 + self.name.as_ref().map_or(0, String::len) + self.action_bytes() + 12 * self.headings.len()
+        let marks = if self.interruptible > 0 { 40 } else { 0 };
+        32 + marks
+            + self.name.as_ref().map_or(0, String::len)
+            + self.action_bytes()
+            + 12 * self.headings.len()
     }
 }

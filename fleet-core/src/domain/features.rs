@@ -46,6 +46,8 @@ impl Features {
     pub(crate) const SLOTS: Features = Features(1 << 17);
     /// A node knows the identity of its fleet. A witness takes what a former one hands over, and lists its halts with their ages.
     pub(crate) const IDENTITY: Features = Features(1 << 18);
+    /// A robot reports that it is overdue, waits aside for its team, and reads tasks that may be interrupted.
+    pub(crate) const PROGRESS: Features = Features(1 << 19);
     /// Those of this build.
     pub(crate) const OWN: Features = Self::COMMITMENTS
         .and(Self::PRESENCE)
@@ -65,7 +67,8 @@ impl Features {
         .and(Self::REQUESTS)
         .and(Self::ABSENCES)
         .and(Self::SLOTS)
-        .and(Self::IDENTITY);
+        .and(Self::IDENTITY)
+        .and(Self::PROGRESS);
 
     pub(crate) const fn and(self, other: Features) -> Features {
         Features(self.0 | other.0)

@@ -21,6 +21,7 @@ pub(crate) mod invalid;
 pub mod limits;
 pub(crate) mod load;
 pub(crate) mod objective;
+pub(crate) mod overrun;
 pub(crate) mod place;
 pub mod precedence;
 pub(crate) mod pricing;

@@ -467,6 +467,31 @@ impl Task {
         Task::detailed(spec, details)
     }
 
+    /// Returns how many of the first stops are [`interruptible`](Self::interruptible). By default, none is.
+    pub fn interruptible_stops(&self) -> usize {
+        self.details().map_or(0, |details| details.interruptible)
+    }
+
+    /// Returns the same task, but its robot leaves it for a task of a higher priority until it has finished this many
+    /// `stops`. Pass the number of all stops, unless one of them cannot be undone.
+    ///
+    /// The robot keeps the task. Afterwards it returns to the first stop that it has not finished, and begins the work
+    /// there anew. It never leaves while it carries a load, or once the next stop picks one up or puts one down. A fleet
+    /// takes such a task only if all of its nodes know interruptions.
+    ///
+    /// # Errors
+    /// If the task has fewer stops, or has a team, whose other robots would have to wait.
+    pub fn interruptible(self, stops: usize) -> Result<Task, Invalid> {
+        let (spec, mut details) = self.into_parts();
+        details.interruptible = stops;
+        Task::detailed(spec, details)
+    }
+
+    /// Whether a robot may interrupt the task on its way to this stop, and during the work there.
+    pub(crate) fn may_be_interrupted_at(&self, stop: usize) -> bool {
+        stop < self.interruptible_stops() && self.stops()[..=stop].iter().all(|stop| stop.load == Load::ZERO)
+    }
+
     /// Returns the task that `spec` describes, with the name and the actions of this one.
     ///
     /// # Errors
@@ -523,6 +548,10 @@ impl Task {
 
     fn detailed(mut spec: TaskSpec, details: Details) -> Result<Task, Invalid> {
         let details = details.checked(spec.stops.len())?;
+        if details.interruptible > 0 && !spec.team.is_empty() {
+            let problem = Problem::Other("is not possible for a task of a team");
+            return Err(Invalid::new("interruptible", problem));
+        }
         spec.needs
             .extend(details.actions.iter().map(|(_, action)| action.need()));
         let details = (!details.is_empty()).then(|| Arc::new(details));

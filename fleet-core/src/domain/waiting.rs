@@ -187,6 +187,9 @@ pub enum Unfit {
     /// Under [traffic control](crate::movement), the robot does not move, or cannot finish the task that it has begun.
     #[error("cannot go on")]
     Stuck,
+    /// The robot has been [overdue](Condition::Overdue) for longer than a task of this priority waits.
+    #[error("overdue with another task")]
+    Overdue,
 }
 
 impl Decline {

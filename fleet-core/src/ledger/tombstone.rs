@@ -41,6 +41,9 @@ impl TaskDigest {
             false => task.clone().into_spec(),
         };
         let details = task.details().map(|details| match details.headings.is_empty() {
+            _ if details.interruptible > 0 => {
+                fingerprint(&encode(&(details, &details.headings, details.interruptible)))
+            }
             true => fingerprint(&encode(details)),
             false => fingerprint(&encode(&(details, &details.headings))),
         });

@@ -4,7 +4,7 @@ use super::recording::Input;
 use super::{Node, calendar};
 use crate::context::Context;
 use crate::features::Features;
-use crate::ids::{RobotId, TaskId};
+use crate::ids::{NodeId, RobotId, TaskId};
 use crate::message::Drain;
 use crate::record::Order;
 use crate::regime::{Regime, Strategy};
@@ -27,20 +27,28 @@ impl Node {
         if let Some(fellow) = self.crowding_fellow(&task) {
             return Err(SubmitError::TeamTooNear(fellow));
         }
-        if task.details().is_some_and(|details| !details.headings.is_empty()) {
-            let robots = self
-                .members()
-                .filter(|member| member.is_alive())
-                .map(|member| member.robot().id().node());
-            let mut nodes = self.config().witnesses.iter().copied().chain(robots);
-            if let Some(node) = nodes.find(|node| self.gate.register.lacks_now(*node, Features::BODY_STATE)) {
-                return Err(SubmitError::NoHeadings(node));
-            }
+        if task.details().is_some_and(|details| !details.headings.is_empty())
+            && let Some(node) = self.node_without(Features::BODY_STATE)
+        {
+            return Err(SubmitError::NoHeadings(node));
+        }
+        if task.interruptible_stops() > 0
+            && let Some(node) = self.node_without(Features::PROGRESS)
+        {
+            return Err(SubmitError::NoInterruptions(node));
         }
         let timed = calendar::timed(&task);
         self.command(now, travel, |coordinator, cx| coordinator.submit(task, cx))?;
         self.with(now, travel, |parts, cx| parts.miss_calendar(timed, cx));
         Ok(())
+    }
+
+    /// A witness or a living robot that has shown that it lacks `feature`.
+    fn node_without(&self, feature: Features) -> Option<NodeId> {
+        let alive = self.members().filter(|member| member.is_alive());
+        let robots = alive.map(|member| member.robot().id().node());
+        let mut nodes = self.config().witnesses.iter().copied().chain(robots);
+        nodes.find(|node| self.gate.register.lacks_now(*node, feature))
     }
 
     /// Returns the share of this witness's room for tasks that is taken: by their number, or by their bytes in the journal.

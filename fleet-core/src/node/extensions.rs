@@ -139,6 +139,9 @@ impl Parts<'_> {
             Some(crate::message::prices::KIND) => {
                 self.handle_prices(from, wire::decode_extension(frame, limit)?, cx)
             }
+            Some(crate::message::progress::KIND) => {
+                self.handle_progress(from, wire::decode_extension(frame, limit)?, cx)
+            }
             Some(super::estimates::KIND) => {
                 self.handle_estimate(from, wire::decode_extension(frame, limit)?, cx)
             }
@@ -173,6 +176,7 @@ impl Parts<'_> {
         self.step_observer(cx);
         self.step_cut_off(cx);
         self.step_prices(cx);
+        self.step_progress(cx);
         self.step_top_ups(cx);
         self.step_orders(cx);
         self.step_handover(cx);

@@ -47,6 +47,7 @@ pub(crate) mod observer;
 mod orders;
 mod pause;
 mod prices;
+mod progress;
 mod readiness;
 mod recording;
 mod regime;

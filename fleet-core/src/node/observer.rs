@@ -12,7 +12,7 @@ use super::Parts;
 use crate::context::Context;
 use crate::ids::{NodeId, RobotId};
 use crate::ledger::{Entry, commitment};
-use crate::message::{KINDS, Message};
+use crate::message::{KINDS, Message, prices, progress};
 use crate::output::{Event, Output, Outside};
 use crate::sorted::{SortedMap, SortedSet};
 use crate::store::{HALTS, Summary};
@@ -26,8 +26,10 @@ pub(crate) const KIND: u8 = 85;
 /// The most observers that a witness serves.
 const OBSERVERS: usize = 8;
 /// The frames of robots that an observer needs, beside their introductions, heartbeats and flags.
-const PASSED_ON: [u8; 5] = [
+const PASSED_ON: [u8; 7] = [
     super::halts::KIND,
+    prices::KIND,
+    progress::KIND,
     movement::KIND,
     resource::KIND,
     resource::PRESENCE_KIND,

@@ -54,7 +54,7 @@ impl Node {
             None | Some(Waiting::Planned { .. } | Waiting::RobotCharging(_))
         );
         if let Some(robot) = owner.filter(|_| goes_on)
-            && let Some(condition) = self.hindrance(robot, now)
+            && let Some(condition) = self.hindrance(robot, now).or_else(|| self.overdue(robot, now))
         {
             return Some(Waiting::RobotHindered { robot, condition });
         }
@@ -73,6 +73,11 @@ impl Node {
         {
             return Some(hindrance);
         }
+        if matches!(condition, Condition::Travelling | Condition::Working)
+            && let Some(overdue) = self.overdue(robot, now)
+        {
+            return Some(overdue);
+        }
         if matches!(
             condition,
             Condition::Unhealthy | Condition::Drained | Condition::Idle
@@ -82,6 +87,12 @@ impl Node {
         }
         self.add_holders(robot, &mut condition, now);
         Some(condition)
+    }
+
+    fn overdue(&self, robot: RobotId, now: Time) -> Option<Condition> {
+        let member = self.coordinator.as_ref()?.member(robot)?;
+        let overdue = Condition::Overdue(member.overrun()?);
+        member.is_responsive(now, self.config()).then_some(overdue)
     }
 
     fn bare_condition(&self, now: Time, robot: RobotId) -> Option<Condition> {

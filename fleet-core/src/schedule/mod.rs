@@ -19,7 +19,8 @@
 //!
 //! Sometimes deadlines, load or battery of less urgent tasks leave no such gap. Then these tasks make room: they are
 //! put back where they still fit. The rest is *displaced*, at the price that the objective sets on leaving tasks
-//! undone. Work that has begun is not interrupted, unless the objective sets a price on that.
+//! undone. Work that has begun is not interrupted, unless its task [allows that](crate::Task::interruptible) or the
+//! objective sets a price on it.
 
 mod delay;
 mod detour;
@@ -50,6 +51,7 @@ pub(crate) use reach::{Reach, Refill, SPARE, Trip};
 pub(crate) use rebuild::Frozen;
 pub(crate) use recharge::Chargers;
 pub use room::Quote;
+pub(crate) use room::WORTH_INTERRUPTING;
 pub(crate) use surcharge::Surcharge;
 use visit::Visit;
 

@@ -2,6 +2,7 @@
 
 use alloc::boxed::Box;
 use alloc::vec::Vec;
+use core::time::Duration;
 
 use super::delay::seconds;
 use super::job::Job;
@@ -11,6 +12,9 @@ use crate::objective::Terms;
 use crate::sorted::Sort;
 use crate::time::UtcTime;
 use crate::travel::Travel;
+
+/// Work that may be interrupted still goes on if the more urgent task would begin less than this much sooner.
+pub(crate) const WORTH_INTERRUPTING: Duration = Duration::from_secs(10);
 
 /// How a [`Schedule`] would take one more task, and at what price.
 #[derive(Clone, Debug)]
@@ -78,13 +82,25 @@ impl Schedule {
         now: UtcTime,
         travel: &mut T,
     ) -> Option<Quote> {
-        let in_hand = self.visits.first().filter(|_| self.frozen > 0)?;
-        if self.objective.interruption == 0.0 || job.urgency() <= in_hand.urgency {
+        if self.objective.interruption == 0.0 {
+            return None;
+        }
+        self.quote_breaking_off(job, self.start.at.max(now), travel)
+    }
+
+    /// The same whatever the objective allows, for a robot that can set out at the time `from`.
+    pub(crate) fn quote_breaking_off<T: Travel + ?Sized>(
+        &self,
+        job: &Job,
+        from: UtcTime,
+        travel: &mut T,
+    ) -> Option<Quote> {
+        if self.frozen == 0 || job.urgency() <= self.visits.first()?.urgency {
             return None;
         }
         let mut trial = self.clone();
         trial.frozen = 0;
-        trial.start.at = trial.start.at.max(now);
+        trial.start.at = from;
         trial.retime();
         let begun_anew = trial.terms() - self.terms();
         let quote = trial.quote(job, travel).ok()?;

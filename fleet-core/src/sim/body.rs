@@ -25,6 +25,8 @@ use crate::travel::Travel;
 
 /// Hardware within this many metres of its route is on it.
 const OFF_ROUTE: f64 = 1e-3;
+/// The speed of a body that cannot move, in metres a second. It is above zero so that its route has times.
+const CREEP: f64 = 1e-7;
 
 #[derive(Clone, Debug)]
 pub(super) struct Body {
@@ -356,6 +358,10 @@ impl Body {
     pub(super) fn slow_down(&mut self, truth: Arc<dyn Pricing>) {
         self.top_speed /= valid_slowness(truth.slowness());
         (self.speed, self.skill) = (self.speed.min(self.top_speed), Some(truth));
+    }
+
+    pub(super) const fn immobilise(&mut self) {
+        (self.speed, self.top_speed) = (CREEP, CREEP);
     }
 
     pub(super) fn set_charging_time(&mut self, time: Duration) {

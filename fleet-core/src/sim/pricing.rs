@@ -31,6 +31,15 @@ impl Sim {
         }
     }
 
+    /// Keeps the body of `robot` from moving, as if its wheels slipped. The body takes each drive and reports no fault, so
+    /// only its pose shows the trouble. Call this before the first step.
+    pub fn immobilise(&mut self, robot: RobotId) {
+        let slot = self.index.get(&robot.node());
+        if let Some(body) = slot.and_then(|slot| self.slots[*slot].body.as_mut()) {
+            body.immobilise();
+        }
+    }
+
     /// [Begins an estimate](crate::Node::begin_estimate) at `witness`. After some steps, its [node](Self::nodes) has the result.
     ///
     /// # Errors

@@ -209,6 +209,10 @@ fn of_kind(id: &str, group: &Group<'_>, fleet: &Fleet) -> Vec<IncidentStep> {
             )]
         }
         "blocked" => vec![look_at_robot(first, "See what is in the way, and clear it.")],
+        "overrun" => vec![look_at_robot(
+            first,
+            "See what keeps the robot. Help it, or cancel its task.",
+        )],
         "stranded" => vec![look_at_robot(first, "Look at each robot, and take its load off.")],
         "needs-person" => vec![look_at_task(first, "Look at each task, and reopen or cancel it.")],
         "impossible" => vec![look_at_task(

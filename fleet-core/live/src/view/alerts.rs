@@ -1,6 +1,7 @@
 //! What needs an operator's attention, and what has caused it.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
 
 use fleet_core::health::Level;
 use fleet_core::ledger::{Commitment, TaskRecord};
@@ -14,6 +15,8 @@ use crate::shapes::{Alert, Stranded, position};
 use crate::troubles::{Cause, Findings, NAMED, Subject, Trouble};
 
 const NO_MAJORITY: &str = "no-majority";
+/// A robot that is overdue for less than this needs no person yet.
+const OVERRUN: Duration = Duration::from_secs(30);
 
 impl View<'_> {
     pub(super) fn findings(
@@ -66,18 +69,20 @@ impl View<'_> {
         ]
     }
 
-    fn of_robots(&self, conditions: &[(RobotId, Condition)]) -> [Trouble; 4] {
+    fn of_robots(&self, conditions: &[(RobotId, Condition)]) -> [Trouble; 5] {
         let subject = |(robot, condition): &(RobotId, Condition)| {
             let subject = self.robot_subject(*robot);
-            let Condition::Blocked(blockage) = condition else {
-                return subject;
+            let cause = match condition {
+                Condition::Blocked(blockage) => self.behind(blockage),
+                Condition::Overdue(_) => None,
+                _ => return subject,
             };
             let names = self.names;
             Subject {
                 detail: condition.describe(&|id| names.of_node(id.as_u128()), &|id| {
                     names.of_task(id.as_u128())
                 }),
-                cause: self.behind(blockage),
+                cause,
                 ..subject
             }
         };
@@ -101,6 +106,10 @@ impl View<'_> {
             }),
             trouble("blocked", Level::Warn, "Blocked robots", |it| {
                 matches!(it, Condition::Blocked(_))
+            }),
+            trouble("overrun", Level::Warn, "Robots that do not get on", |it| {
+                // Work without a service time has no plan that it could overrun.
+                matches!(it, Condition::Overdue(it) if it.by() >= OVERRUN && it.planned_work() != Some(Duration::ZERO))
             }),
         ]
     }

@@ -53,6 +53,15 @@ enum Parameters {
     Text(String),
 }
 
+/// `true` for all stops, `false` for none, or the number of the first stops.
+#[derive(JsonSchema)]
+#[schemars(untagged, inline)]
+#[expect(dead_code, reason = "only its schema is used")]
+enum Interruptible {
+    All(bool),
+    First(u8),
+}
+
 /// A task to submit.
 #[derive(JsonSchema)]
 #[schemars(deny_unknown_fields)]
@@ -86,6 +95,8 @@ pub struct NewTask {
     on_loss: Option<OnLoss>,
     /// What a robot does that lost the task because it was cut off.
     alone: Option<Alone>,
+    /// Whether a task of a higher priority may interrupt this one, or how many of its first stops.
+    interruptible: Option<Interruptible>,
     /// Text for the application.
     note: Option<String>,
 }

@@ -148,6 +148,9 @@ pub struct Task {
     /// What a robot does that lost the task because it was cut off.
     #[cfg_attr(feature = "schema", schemars(with = "crate::protocol::schema::Alone"))]
     pub alone: Alone,
+    /// How many of the first stops a task of a higher priority may interrupt.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub interruptible: Option<usize>,
     /// Text for the application.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub note: Option<String>,
@@ -190,6 +193,7 @@ impl Task {
             assurance: task.assurance(),
             on_loss: task.on_loss(),
             alone: task.alone(),
+            interruptible: Some(task.interruptible_stops()).filter(|stops| *stops > 0),
             note: (!task.note().is_empty()).then(|| String::from_utf8_lossy(task.note()).into_owned()),
         }
     }

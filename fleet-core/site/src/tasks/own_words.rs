@@ -11,7 +11,7 @@ use crate::Wrong;
 /// The column that orders the rows of a task.
 pub(super) const ORDER: &str = "stop";
 /// All columns. The last one is only known where rows are stops.
-const COLUMNS: [&str; 31] = [
+const COLUMNS: [&str; 32] = [
     "id",
     "x",
     "y",
@@ -41,6 +41,7 @@ const COLUMNS: [&str; 31] = [
     "assurance",
     "on_loss",
     "alone",
+    "interruptible",
     "note",
     ORDER,
 ];

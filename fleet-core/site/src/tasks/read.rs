@@ -8,7 +8,7 @@ use serde_json::Value;
 
 use super::action;
 use super::context::Context;
-use super::fields::Fields;
+use super::fields::{Fields, keyword};
 use crate::{Wrong, names};
 
 /// The fields of a task.
@@ -26,6 +26,7 @@ pub const FIELDS: &[&str] = &[
     "assurance",
     "on_loss",
     "alone",
+    "interruptible",
     "note",
 ];
 const STOP: [&str; 8] = [
@@ -112,7 +113,26 @@ pub fn task_with(value: &Value, context: &dyn Context) -> Result<Task, Wrong> {
     for (stop, radians) in headings {
         task = task.with_heading(stop, radians)?;
     }
-    Ok(names::give(task, &id)?)
+    let interruptible = interruptible_stops(&fields, task.stops().len())?;
+    Ok(names::give(task.interruptible(interruptible)?, &id)?)
+}
+
+/// Reads how many of the first of a task's `stops` may be interrupted. Tables have the value as text.
+fn interruptible_stops(fields: &Fields<'_>, stops: usize) -> Result<usize, Wrong> {
+    let Some(value) = fields.get("interruptible") else {
+        return Ok(0);
+    };
+    let word = value.as_str().map_or_else(|| value.to_string(), keyword);
+    match word.as_str() {
+        "true" | "yes" => Ok(stops),
+        "false" | "no" => Ok(0),
+        number => number.parse().ok().filter(|number| *number <= stops).ok_or_else(|| {
+            let message = format_args!(
+                "must be true, false, or how many of the first stops may be interrupted (at most {stops}), but is {word:.64}"
+            );
+            Wrong::new("interruptible", message)
+        }),
+    }
 }
 
 fn stop(value: &Value) -> Result<Stop, Wrong> {

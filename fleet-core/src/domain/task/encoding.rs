@@ -3,10 +3,12 @@
 //! In JSON and other text, name and actions are two more keys. A binary format has no room for more fields. There the
 //! task names itself at the end of `after`, which no plain task may, and `note` holds the details and the note. So an
 //! earlier build refuses such a task, and never takes it for a plain one. The revision of a changed task follows the
-//! note there, and text does not have it. A task with headings names itself twice, and has them before the revision.
+//! note there, and text does not have it. A task with headings names itself twice, and has them before the revision. One
+//! that may be interrupted names itself three times, and has the number of such stops after its headings, if any.
 
 use alloc::string::String;
 use alloc::vec::Vec;
+use core::num::NonZeroUsize;
 
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de, ser};
 
@@ -28,6 +30,8 @@ struct Written<'a> {
     details: &'a Details,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     headings: &'a Headings,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    interruptible: Option<NonZeroUsize>,
 }
 
 /// A task in a text format, as it is read. `flatten` would let unknown keys pass.
@@ -64,6 +68,8 @@ struct Read {
     actions: Vec<(usize, Action)>,
     #[serde(default)]
     headings: Headings,
+    #[serde(default)]
+    interruptible: usize,
 }
 
 impl Read {
@@ -90,6 +96,7 @@ impl Read {
                 name,
                 actions,
                 headings,
+                interruptible: self.interruptible,
             },
         )
     }
@@ -98,10 +105,15 @@ impl Read {
 fn pack(Task(spec, details, revision): &Task) -> Result<TaskSpec, postcard::Error> {
     let (mut packed, none) = (spec.clone(), Details::default());
     packed.after.push(spec.id);
-    packed.note = postcard::to_extend(&(details.as_deref().unwrap_or(&none), &spec.note), Vec::new())?;
-    if let Some(details) = details.as_ref().filter(|details| !details.headings.is_empty()) {
+    let details = details.as_deref().unwrap_or(&none);
+    packed.note = postcard::to_extend(&(details, &spec.note), Vec::new())?;
+    if !details.headings.is_empty() || details.interruptible > 0 {
         packed.after.push(spec.id);
         packed.note = postcard::to_extend(&details.headings, packed.note)?;
+    }
+    if details.interruptible > 0 {
+        packed.after.push(spec.id);
+        packed.note = postcard::to_extend(&details.interruptible, packed.note)?;
     }
     if let Some(revision) = revision {
         packed.note = postcard::to_extend(revision, packed.note)?;
@@ -110,28 +122,35 @@ fn pack(Task(spec, details, revision): &Task) -> Result<TaskSpec, postcard::Erro
 }
 
 fn unpack(mut spec: TaskSpec) -> Result<Task, Invalid> {
-    let has_headings = spec.after.ends_with(&[spec.id; 2]);
-    if spec.after.last() == Some(&spec.id)
+    let marks = spec.after.iter().rev().take_while(|id| **id == spec.id).count();
+    if marks > 0
         && let Ok(((details, note), rest)) = postcard::take_from_bytes::<(Details, Vec<u8>)>(&spec.note)
-        && let Some((details, rest)) = read_headings(details, rest, has_headings)
+        && let Some((details, rest)) = read_more(details, rest, marks)
         && let Some(revision) = read_revision(rest)
         && (revision.is_some() || !details.is_empty())
     {
-        spec.after
-            .truncate(spec.after.len() - 1 - usize::from(has_headings));
+        spec.after.truncate(spec.after.len() - marks);
         spec.note = note;
         return Ok(Task::detailed(spec, details)?.with_revision(revision));
     }
     Task::new(spec)
 }
 
-/// Adds the headings at the start of `bytes`, if they `are_there`. Returns the other bytes too.
-fn read_headings(details: Details, bytes: &[u8], are_there: bool) -> Option<(Details, &[u8])> {
-    if !are_there {
-        return Some((details, bytes));
+/// Adds the details at the start of `bytes`, for a task that names itself this many times. Returns the other bytes too.
+fn read_more(mut details: Details, bytes: &[u8], marks: usize) -> Option<(Details, &[u8])> {
+    let rest;
+    match marks {
+        1 => Some((details, bytes)),
+        2 => {
+            (details.headings, rest) = postcard::take_from_bytes(bytes).ok()?;
+            (!details.headings.is_empty()).then_some((details, rest))
+        }
+        3 => {
+            ((details.headings, details.interruptible), rest) = postcard::take_from_bytes(bytes).ok()?;
+            (details.interruptible > 0).then_some((details, rest))
+        }
+        _ => None,
     }
-    let (headings, rest): (Headings, _) = postcard::take_from_bytes(bytes).ok()?;
-    (!headings.is_empty()).then_some((Details { headings, ..details }, rest))
 }
 
 /// `None` if the bytes are neither empty nor a revision.
@@ -151,6 +170,7 @@ impl Serialize for Task {
                 spec,
                 details,
                 headings: &details.headings,
+                interruptible: NonZeroUsize::new(details.interruptible),
             }
             .serialize(to),
             _ => pack(self).map_err(ser::Error::custom)?.serialize(to),

@@ -71,6 +71,12 @@ impl Movement {
             .map_or(Ok(()), |leader| leader.check_resources(resources))
     }
 
+    /// Whether the body of this robot stands before an obstacle.
+    pub(super) fn is_obstructed(&self) -> bool {
+        let obstruction = self.own_body.news().obstruction.as_ref();
+        obstruction.is_some_and(|found| found.is_there)
+    }
+
     pub(super) fn computations(&mut self) -> impl Iterator<Item = &mut dyn Lendable> {
         self.leader.iter_mut().flat_map(|leader| leader.computations())
     }

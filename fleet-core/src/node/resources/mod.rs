@@ -20,7 +20,9 @@ use super::Parts;
 use crate::context::Context;
 use crate::ids::{NodeId, RobotId};
 use crate::ledger::Entry;
-use crate::resource::{Guide, Message, Presence, PresenceMessage, Queue, Record, Resource, Usage};
+use crate::resource::{
+    Guide, Kind, Message, Presence, PresenceMessage, Purpose, Queue, Record, Resource, Usage, find,
+};
 use crate::sorted::SortedSet;
 use crate::time::Time;
 use reporter::Reporter;
@@ -45,6 +47,16 @@ pub(super) struct Resources {
 }
 
 impl Resources {
+    /// Whether this robot holds a lift on its way.
+    pub(super) fn holds_lift(&self, cx: &Context<'_>) -> bool {
+        let grant = self
+            .requests
+            .get(&Purpose::Way)
+            .and_then(|it| it.permit(cx.now.time));
+        let is_lift = |name: &str| find(&cx.config.resources, name).is_some_and(|it| it.kind == Kind::Lift);
+        grant.is_some_and(|grant| grant.slots.iter().any(|slot| is_lift(&slot.resource)))
+    }
+
     /// After the last resource is gone, releases and reports must still end what was granted.
     const fn is_unused(&self, config: &crate::config::Config) -> bool {
         config.resources.is_empty() && self.changes == 0

@@ -92,7 +92,8 @@ impl Robot for Chooser<'_> {
     }
 
     fn is_barred_from(&self, task: &Task, cx: &mut Context<'_>) -> bool {
-        let declines = self.work.pricer().price(task).refusal().is_some();
+        let declines =
+            self.work.pricer().price(task).refusal().is_some() || self.work.is_overdue_for(task, cx.now.time);
         let situation = Situation::new(self.work, self.service, cx);
         declines || self.work.commitments().forbid(task) || price::is_barred(task, situation, &mut cx.travel)
     }

@@ -14,6 +14,7 @@
 //! | `motion`, `news` | what the body was told to do; what the witnesses were told of tasks |
 //! | `tasks` | the tasks that the robot claims or owns, with their leases |
 //! | `plan`, `charging`, `service` | the schedule; the battery; whether the robot may work |
+//! | `progress` | whether the robot is overdue with its work or its drive |
 //! | `own_price` | what the application adds to bids |
 //! | `briefed` | what the leader last said of the floor and of inherited urgency |
 //! | `trail` | where the robot had a link, and its way back |
@@ -33,6 +34,7 @@ mod offers;
 mod own_price;
 mod plan;
 mod price;
+mod progress;
 mod recall;
 mod report;
 mod role;

@@ -38,6 +38,8 @@ struct Current {
     task: TaskId,
     /// At work at a stop, not on the way.
     working: bool,
+    /// Whether the body has reached the stop, where it may have to wait before it begins.
+    has_arrived: bool,
     /// When the work at this stop began.
     begun: UtcTime,
 }
@@ -60,6 +62,7 @@ impl Motion {
         self.current = Some(Current {
             task: held.id(),
             working: false,
+            has_arrived: false,
             begun: cx.now.utc,
         });
         cx.out.event(Event::Start {
@@ -97,6 +100,16 @@ impl Motion {
         }
     }
 
+    pub(super) fn is_on_the_way(&self) -> bool {
+        self.current.as_ref().is_some_and(|current| !current.has_arrived)
+    }
+
+    pub(super) const fn arrive(&mut self) {
+        if let Some(current) = &mut self.current {
+            current.has_arrived = true;
+        }
+    }
+
     pub(super) const fn begin_work(&mut self, now: UtcTime) {
         if let Some(current) = &mut self.current {
             (current.working, current.begun) = (true, now);
@@ -105,7 +118,7 @@ impl Motion {
 
     pub(super) const fn end_work(&mut self) {
         if let Some(current) = &mut self.current {
-            current.working = false;
+            (current.working, current.has_arrived) = (false, false);
         }
     }
 

@@ -287,7 +287,13 @@ impl Offered {
         travel: &mut HeldUp<'_>,
     ) -> Bid {
         let planned = outlook.zip(self.job.as_ref()).and_then(|(outlook, job)| {
-            price::in_schedule(&without(outlook, job, travel), job, situation, travel).ok()
+            price::in_schedule(
+                &without(outlook, job, travel),
+                (&self.task, job),
+                situation,
+                travel,
+            )
+            .ok()
         });
         self.cost = OrderedFloat(own.terms.total());
         let asked = planned.unwrap_or(own);

@@ -24,8 +24,10 @@ const ROUNDS: u64 = 20;
 /// A round takes time with the square of the tasks. So a plan with more tasks than this gets fewer rounds, and takes no
 /// longer. Each new task continues the search.
 const LONG: u64 = 10;
-/// A robot plans to be at its first stop at least this long before the release.
-const LEAD: Duration = Duration::from_secs(120);
+/// A robot plans to be at its first stop at least this long before it can begin there.
+const LEAD: Duration = Duration::from_secs(5);
+/// A robot that is early stops when this much of its drive is left, so that others can use the stop meanwhile.
+const ASIDE: Duration = Duration::from_secs(5);
 /// The share of a charge that may be lost to the rounding of sums.
 const ROUNDING: f64 = 1e-6;
 
@@ -104,13 +106,34 @@ impl Plan {
         last.filter(|_| self.strands(allowance, cx))
     }
 
+    /// The drive to the first stop, and the wait there until the release and until its `team` is due.
+    fn approach(&self, team: Option<UtcTime>) -> Option<(Duration, Duration)> {
+        let first = self.schedule.visits().next()?;
+        let begin = first.begin.max(team.unwrap_or(first.begin));
+        Some((
+            first.arrive.since(self.schedule.start().at),
+            begin.since(first.arrive),
+        ))
+    }
+
     /// Whether the robot would wait for long at its first stop if it set out now. It allows for a drive that takes twice as
     /// long as planned.
-    pub(super) fn is_early(&self) -> bool {
-        self.schedule.visits().next().is_some_and(|first| {
-            let drive = first.arrive.since(self.schedule.start().at);
-            first.begin.since(first.arrive) > drive.saturating_add(LEAD)
-        })
+    pub(super) fn is_early(&self, team: Option<UtcTime>) -> bool {
+        self.approach(team)
+            .is_some_and(|(drive, wait)| wait > drive.saturating_add(LEAD))
+    }
+
+    /// Whether the robot is near its first stop, and has used so little of that allowance that it should wait aside.
+    pub(super) fn should_wait_aside(&self, team: Option<UtcTime>) -> bool {
+        // The second `LEAD` keeps a robot from stopping just after it has set out.
+        self.approach(team)
+            .is_some_and(|(drive, wait)| drive <= ASIDE && wait > ASIDE + 2 * LEAD)
+    }
+
+    /// How long the work at the next stop of `task` is planned to take.
+    pub(super) fn next_work_of(&self, task: TaskId) -> Duration {
+        let next = self.visits().find(|(other, _)| *other == task);
+        next.map_or(Duration::ZERO, |(_, visit)| visit.end.since(visit.begin))
     }
 
     /// Puts a task where its price was computed. Returns the tasks that it displaces.
@@ -197,7 +220,7 @@ impl Plan {
             .visits()
             .next()
             .filter(|first| self.task_of(first.key) == Some(task))?;
-        // Work that takes longer than planned ends now at the earliest.
+        // Work that takes longer than planned ends now at the earliest. The caller adds what more it expects.
         Some((first.place, begun.max(now - first.end.since(first.begin))))
     }
 

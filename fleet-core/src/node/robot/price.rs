@@ -9,7 +9,7 @@ use crate::context::{Context, Moment};
 use crate::message::Activity;
 use crate::planted::{self, Bug};
 use crate::resource;
-use crate::schedule::{Job, Quote, Schedule, Surcharge};
+use crate::schedule::{Job, Quote, Schedule, Surcharge, WORTH_INTERRUPTING};
 use crate::standing::Standing;
 use crate::task::{Priority, Task};
 use crate::travel::HeldUp;
@@ -83,6 +83,9 @@ pub(super) fn of_task(
     if let Some(reason) = why_closed(work, service) {
         return Err(reason);
     }
+    if work.is_overdue_for(task, now.time) {
+        return Err(Decline::NotTaking);
+    }
     if !may_break_off_for(task, work) {
         return Err(Decline::Charging);
     }
@@ -102,23 +105,38 @@ pub(super) fn of_task(
     if is_barred(task, situation, travel) {
         return Err(Decline::Unreachable);
     }
-    in_schedule(
-        work.plan().schedule(),
-        job.ok_or(Decline::Unreachable)?,
-        situation,
-        travel,
-    )
+    let job = job.ok_or(Decline::Unreachable)?;
+    in_schedule(work.plan().schedule(), (task, job), situation, travel)
 }
 
 /// What a job adds to this schedule. A robot at work also prices an interruption of that work.
 pub(super) fn in_schedule(
     schedule: &Schedule,
-    job: &Job,
+    (task, job): (&Task, &Job),
     situation: Situation<'_>,
     travel: &mut HeldUp<'_>,
 ) -> Result<Quote, Decline> {
-    let usual = schedule.quote(job, travel);
-    let interrupting = (situation.work.activity() == Activity::Working)
+    let (usual, work) = (schedule.quote(job, travel), situation.work);
+    if work
+        .interruptible_work()
+        .is_some_and(|begun| begun < work.priority_of(task))
+    {
+        let (_, from) = work.motion().departure(work.robot(), situation.now);
+        let can_wait = |sooner: &Quote| {
+            let is_in_time = |usual: &Quote| task.due().is_some_and(|due| usual.end <= due);
+            let is_soon = |usual: &Quote| usual.begin.since(sooner.begin) < WORTH_INTERRUPTING;
+            // Overdue work may go on for any time, whatever the schedule says.
+            !work
+                .overrun(situation.now.time)
+                .is_some_and(|it| it.exceeds_patience_of(work.priority_of(task)))
+                && usual
+                    .as_ref()
+                    .is_ok_and(|usual| is_in_time(usual) || is_soon(usual))
+        };
+        let sooner = schedule.quote_breaking_off(job, from, travel);
+        return sooner.filter(|sooner| !can_wait(sooner)).map_or(usual, Ok);
+    }
+    let interrupting = (work.activity() == Activity::Working)
         .then(|| schedule.quote_interrupting(job, situation.now.utc, travel))
         .flatten();
     match (usual, interrupting) {

@@ -1,6 +1,7 @@
 //! The calls that a node makes to its robot, and the order in which the robot's parts answer them.
 
 mod prices;
+mod progress;
 mod resources;
 
 use alloc::sync::Arc;
@@ -50,6 +51,8 @@ pub(crate) struct RobotRole {
     /// The speed at which it drives, and in how many percent of the time at that speed it gets through traffic.
     speed: OrderedFloat<f64>,
     pace: u16,
+    /// While the robot is overdue: the heartbeat after which it last said so.
+    reported_overdue: Option<u32>,
 }
 
 /// Starting and leaving.
@@ -59,6 +62,7 @@ impl RobotRole {
             top_speed: robot.speed().into(),
             speed: robot.speed().into(),
             pace: 100,
+            reported_overdue: None,
             service: Service::new(robot.id()),
             work: Work::new(robot, boot, config),
             bidder: Bidder::default(),
@@ -77,6 +81,7 @@ impl RobotRole {
             top_speed: self.top_speed,
             speed: self.speed,
             pace: self.pace,
+            reported_overdue: None,
         }
     }
 
@@ -193,6 +198,7 @@ impl RobotRole {
     pub(crate) fn handle_timeout(&mut self, cx: &mut Context<'_>) {
         self.step_commitments(cx);
         self.work.give_up_overdue(cx);
+        self.work.give_back_if_overdue(cx);
         self.bidder.handle_timeout(&mut self.work, &self.service, cx);
         energy::watch(&mut self.work, &self.service, cx);
         self.work.steer(&self.service, cx);

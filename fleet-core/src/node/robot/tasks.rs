@@ -5,6 +5,7 @@
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
+use core::time::Duration;
 
 use super::team::{Meeting, Team};
 use crate::config::Config;
@@ -423,6 +424,17 @@ impl Tasks {
             *team = None;
         }
         Some(meeting)
+    }
+
+    pub(super) fn expect_team(&mut self, task: TaskId, wait: Duration, now: Time) {
+        if let Some(team) = self.held.get_mut(&task).and_then(|held| held.team.as_mut()) {
+            team.expect(wait, now);
+        }
+    }
+
+    /// When the other robots of the team of `task` will be there at the earliest, if that is known.
+    pub(super) fn team_due(&self, task: TaskId, now: Time, config: &Config) -> Option<Time> {
+        self.get(task)?.team.as_ref()?.due(now, config)
     }
 
     /// The body turns away from `task`. If it waited there for a team, the witnesses must hear that it has left.

@@ -7,6 +7,8 @@
 //! No protocol over links that lose messages makes all robots begin in one instant, or makes sure that all do, because
 //! the last message may be lost.
 
+use core::time::Duration;
+
 use crate::config::Config;
 use crate::ids::NodeId;
 use crate::ledger::Claimant;
@@ -27,6 +29,8 @@ pub(super) struct Team {
     there: Option<(Time, u32)>,
     /// Whether the application was told that it can begin.
     told: bool,
+    /// When the leader first and last said when the others will be there, and that time.
+    due: Option<(Time, Time, Time)>,
 }
 
 /// What a robot finds at the first stop of a task.
@@ -48,6 +52,7 @@ impl Team {
             missing: Some(now),
             there: None,
             told: false,
+            due: None,
         })
     }
 
@@ -103,6 +108,19 @@ impl Team {
             self.there = Some((now, claimant.next_ask()));
             Meeting::Arrived
         }
+    }
+
+    /// The leader expects the last of the others in this time, at the earliest.
+    pub(super) fn expect(&mut self, wait: Duration, now: Time) {
+        let first = self.due.map_or(now, |(first, ..)| first);
+        self.due = Some((first, now, now + wait));
+    }
+
+    /// When the others will be there at the earliest. The robot relies only on fresh news, and only for as long as it would
+    /// wait at the stop. Afterwards it goes there, so that it gives up a team that never comes.
+    pub(super) fn due(&self, now: Time, config: &Config) -> Option<Time> {
+        let (first, last, due) = self.due?;
+        (now < last + config.suspicion && now < first + config.team_there).then_some(due)
     }
 
     /// The robot leaves the place where it waited.

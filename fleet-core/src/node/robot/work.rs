@@ -6,6 +6,7 @@
 mod apart;
 mod briefing;
 mod charge;
+mod overdue;
 mod reports;
 mod resume;
 mod steering;
@@ -21,6 +22,7 @@ use super::motion::Motion;
 use super::news::FinalNews;
 use super::own_price::Pricer;
 use super::plan::Plan;
+use super::progress::Progress;
 use super::tasks::{Held, Tasks};
 use super::trail::Trail;
 use crate::bid::Decline;
@@ -50,6 +52,7 @@ pub(super) struct Work {
     fences: Fences,
     plan: Plan,
     motion: Motion,
+    progress: Progress,
     charging: Charging,
     commitments: Commitments,
     briefed: Briefed,
@@ -75,6 +78,7 @@ impl Work {
             fences: Fences::default(),
             plan: Plan::new(&robot, config),
             motion: Motion::default(),
+            progress: Progress::default(),
             charging: Charging::default(),
             briefed: Briefed::default(),
             pricer: Pricer::default(),
@@ -175,7 +179,10 @@ impl Work {
         if let Some(free) = self.free_after_charging(cx) {
             return free;
         }
-        let now = cx.now.utc;
+        let (now, delay) = (cx.now.utc, self.delay(cx.now.time));
+        if !delay.is_zero() {
+            self.replan(cx);
+        }
         let later = |key| {
             let held = self.plan.task_of(key).and_then(|task| self.tasks.get(task));
             held.is_some_and(|held| held.is_for_later(now))
@@ -188,7 +195,7 @@ impl Work {
             .last()
         {
             Some(last) => (last.place.into(), last.end.since(now)),
-            None => (self.robot.pose().place.into(), Duration::ZERO),
+            None => (self.robot.pose().place.into(), delay),
         }
     }
 
@@ -220,11 +227,13 @@ impl Work {
     }
 
     /// Brings the schedule up to now: it begins where the robot can take a new way, or when the work in hand began.
+    /// An overdue robot puts it off further.
     pub(super) fn replan(&mut self, cx: &mut Context<'_>) {
         let at_work = self.motion.at_work();
         let (place, at) = at_work
             .and_then(|(task, begun)| self.plan.start_of_work(task, begun, cx.now.utc))
             .unwrap_or_else(|| self.motion.departure(&self.robot, cx.now));
+        let at = at + self.delay(cx.now.time);
         self.plan.restart(place, at, self.commitments.aboard(), cx);
         self.plan.set_slowness(self.pricer.slowness());
         self.plan.follow_holdups(cx);
@@ -422,6 +431,10 @@ impl Work {
         }
         self.news.count_answer(from, heard, self.tasks.quorum());
         self.tasks.receive_team_status(from, heard, cx);
+    }
+
+    pub(super) fn expect_team(&mut self, task: TaskId, wait: Duration, now: Time) {
+        self.tasks.expect_team(task, wait, now);
     }
 
     pub(super) fn take_noted(&mut self, from: NodeId, task: TaskId, epoch: Epoch) {

@@ -44,7 +44,7 @@ impl Coordinator {
     }
 
     /// A robot can do other tasks than before.
-    fn reconsider(&mut self, robot: RobotId, cx: &mut Context<'_>) {
+    pub(super) fn reconsider(&mut self, robot: RobotId, cx: &mut Context<'_>) {
         let apart = self.facts.tasks.iter().filter(|(_, row)| row.apart.is_some());
         for task in apart.map(|(task, _)| task).collect::<Vec<_>>() {
             self.regroup(task, cx);
@@ -104,6 +104,7 @@ impl Coordinator {
         self.catch_up(cx);
         self.miss_unnamed(from, beat, cx);
         self.call_off_drained(from);
+        self.see_progress(from, &beat.claims, cx);
         self.catch_up(cx);
         let facts = &mut self.facts;
         let order = |claim: &Claim| {

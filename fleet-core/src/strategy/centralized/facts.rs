@@ -24,7 +24,7 @@ use crate::place::Place;
 use crate::regime::Strategy;
 use crate::sorted::{SortedMap, SortedSet};
 use crate::standing::{Standing, Urgency};
-use crate::task::{Assurance, Task};
+use crate::task::{Assurance, Priority, Task};
 use crate::time::{Time, UtcTime};
 
 /// This many heartbeats pass before who is there has been heard: one introduces a robot, and it joins with the next.
@@ -233,12 +233,51 @@ impl Facts {
         alive.filter_map(move |(robot, member)| {
             let decline = match member.robot().lacks(task.needs()) {
                 Some(need) => Decline::Needs(need.clone()),
-                None if !member.is_fit() => Decline::NotTaking,
+                None if !member.is_fit() || self.is_overdue_for(member, task) => Decline::NotTaking,
                 None if self.is_barred(task.id(), robot, now) => Decline::Failed,
                 None => self.floor.objection(robot, task)?,
             };
             Some((robot, decline))
         })
+    }
+
+    /// Whether a robot is overdue for so long that it leaves `task` to others.
+    pub(super) fn is_overdue_for(&self, member: &Member, task: &Task) -> bool {
+        member.overrun().is_some_and(|overrun| {
+            let priority = self.priority_of(task);
+            let can_break_off = overrun.planned_work().is_some()
+                && self
+                    .interruptible_work(member)
+                    .is_some_and(|begun| begun < priority);
+            overrun.rules_out(task, priority) && !can_break_off
+        })
+    }
+
+    pub(super) fn is_too_overdue(&self, robot: RobotId, task: TaskId) -> bool {
+        let both = self.members.get(robot).zip(self.record(task));
+        both.is_some_and(|(member, record)| self.is_overdue_for(member, &record.task))
+    }
+
+    /// The priority of a task, or the one that it has inherited.
+    pub(super) fn priority_of(&self, task: &Task) -> Priority {
+        let source = self.record(task.id()).map(|record| self.counted_as(record));
+        source.map_or(task.priority(), |source| {
+            source.task.priority().max(task.priority())
+        })
+    }
+
+    /// If the robot has begun tasks and may interrupt all of them now, the highest of their priorities.
+    pub(super) fn interruptible_work(&self, member: &Member) -> Option<Priority> {
+        let mut highest = None;
+        for record in member.holds.iter().filter_map(|task| self.record(*task)) {
+            if let Phase::Running(done) = record.state.phase {
+                if !record.task.may_be_interrupted_at(done as usize) {
+                    return None;
+                }
+                highest = highest.max(Some(self.priority_of(&record.task)));
+            }
+        }
+        highest
     }
 
     /// Whether a robot is not to have a task for now, because it failed at it.
@@ -252,6 +291,12 @@ impl Facts {
         let mut apart = self
             .record(task)
             .map_or_else(Vec::new, |record| self.floor.barred(&record.task));
+        let overdue = self
+            .members
+            .iter()
+            .filter(|(_, member)| member.overrun().is_some());
+        let overdue = overdue.map(|(robot, _)| robot);
+        apart.extend(overdue.filter(|robot| self.is_too_overdue(*robot, task)));
         apart.retain(|robot| {
             !self
                 .members

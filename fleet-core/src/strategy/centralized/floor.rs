@@ -20,7 +20,7 @@ const LEFT_TO_OTHERS: Duration = Duration::from_secs(120);
 /// After this many robots, the next keeps the task. Otherwise one that no robot gets on with would never fail.
 const HAND_ONS: u32 = 3;
 
-/// Empty without traffic control, and at a witness that does not lead.
+/// Empty at a witness that does not lead. Without traffic control, it has only the tasks that robots leave to others.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Floor {
     division: Option<Arc<Division>>,
@@ -66,6 +66,9 @@ impl Floor {
         tasks: impl Iterator<Item = &'a Task>,
     ) -> bool {
         let is_news = (&division, &parts) != (&self.division, &self.parts);
+        if division.is_none() {
+            self.handed_on.clear();
+        }
         // Without this, the stops of tasks that have ended would pile up.
         let has_grown = self.access.places.len() > 2 * self.made_with + Briefing::MOST / 4;
         if division != self.division || has_grown {
@@ -97,10 +100,10 @@ impl Floor {
 
     /// These robots are to leave these `tasks` to others. Returns whether that, or the end of such a time, is news.
     pub(super) fn hand_on(&mut self, tasks: &[(RobotId, TaskId)], now: Time) -> bool {
-        let (mut is_news, leads) = (false, self.division.is_some());
+        let mut is_news = false;
         self.handed_on.retain(|_, tasks| {
             let before = tasks.len();
-            tasks.retain(|_, until| leads && now < *until);
+            tasks.retain(|_, until| now < *until);
             is_news |= tasks.len() < before;
             !tasks.is_empty()
         });
@@ -199,7 +202,7 @@ impl Floor {
 
     /// Whether `robot` can drive, and nothing here keeps it from `task`.
     pub(super) fn suits(&self, robot: RobotId, task: &Task) -> bool {
-        self.parts.contains_key(&robot) && self.objection(robot, task).is_none()
+        (self.division.is_none() || self.parts.contains_key(&robot)) && self.objection(robot, task).is_none()
     }
 
     pub(super) fn is_stuck(&self, robot: RobotId) -> bool {

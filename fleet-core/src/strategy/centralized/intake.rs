@@ -73,6 +73,9 @@ pub enum SubmitError {
     /// The task has a [heading](Task::heading), and this node could not read it.
     #[error("stops: a heading needs a later build on node {0}: upgrade it, or leave the heading out")]
     NoHeadings(crate::ids::NodeId),
+    /// The task is [interruptible](Task::interruptible), and this node could not read it.
+    #[error("interruptible: needs a later build on node {0}: upgrade it, or leave the field out")]
+    NoInterruptions(crate::ids::NodeId),
 }
 
 impl Coordinator {

@@ -30,6 +30,7 @@
 //! | `follow`, `losses`, `endings` | what follows from changes of the ledger, and from the market's news |
 //! | `trouble`, `holdups` | detours and queues on the floor, and what they mean for tasks and robots |
 //! | `prices`, `pricing` | the own prices of robots, and when the leader asks for them |
+//! | `progress` | robots that are overdue, and when the robots of a team will meet |
 //! | `estimates` | who is asked about a task that is not submitted |
 //! | `timers` | what a part looks at again later |
 //! | `waiting` | why a task waits |
@@ -60,6 +61,7 @@ mod pipeline;
 mod post;
 mod prices;
 mod pricing;
+mod progress;
 mod proposals;
 mod ranges;
 pub(crate) mod reach;
@@ -102,6 +104,7 @@ use crate::ledger::absence::Absences;
 use crate::ledger::{self, Phase, Said, TaskRecord, Witness};
 use crate::membership::{HaltState, Member, Members};
 use crate::message::briefing::Briefing;
+use crate::message::progress::ProgressMessage;
 use crate::message::{Between, Drain, Message, Posting};
 use crate::quorum::Quorum;
 use crate::regime::Strategy;
@@ -124,6 +127,8 @@ pub(crate) struct Coordinator {
     shortlists: Shortlists,
     ranges: Ranges,
     briefings: Briefings,
+    /// What the node has yet to tell robots of their teams.
+    team_news: Vec<(NodeId, ProgressMessage)>,
     /// What robots that choose for themselves are told of tasks.
     posts: Posts,
     timers: Timers<Timer>,
@@ -151,6 +156,7 @@ impl Coordinator {
             shortlists: Shortlists::default(),
             ranges: Ranges::default(),
             briefings: Briefings::default(),
+            team_news: Vec::new(),
             posts: Posts::default(),
             timers: Timers::new(),
             decisions: VecDeque::new(),
@@ -261,13 +267,7 @@ impl Coordinator {
 
     /// The priority of a task, or the one that it has inherited.
     pub(crate) fn priority_of(&self, task: TaskId) -> Option<Priority> {
-        let record = self.record(task)?;
-        Some(
-            record
-                .task
-                .priority()
-                .max(self.facts.counted_as(record).task.priority()),
-        )
+        Some(self.facts.priority_of(&self.record(task)?.task))
     }
 
     pub(crate) const fn witness(&self) -> &Witness {

@@ -118,6 +118,12 @@ impl Prices {
         is_news
     }
 
+    pub(super) fn retain(&mut self, robot: RobotId, is_known: impl Fn(TaskId) -> bool) {
+        if let Some(sheet) = self.sheets.get_mut(&robot) {
+            sheet.prices.retain(|task, _| is_known(*task));
+        }
+    }
+
     /// People have changed the task, so the next revision asks again.
     pub(super) fn forget(&mut self, task: TaskId) {
         for sheet in self.sheets.values_mut() {

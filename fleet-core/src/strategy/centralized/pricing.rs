@@ -27,7 +27,11 @@ impl Coordinator {
                 }
                 is_news
             }
-            PriceMessage::Answer(prices) => facts.prices.take_answer(from, prices, cx),
+            PriceMessage::Answer(prices) => {
+                // An observer overhears the answers, and has no revision that would drop the prices of ended tasks.
+                facts.prices.retain(from, |task| facts.tasks.get(task).is_some());
+                facts.prices.take_answer(from, prices, cx)
+            }
             _ => return,
         };
         if is_news {

@@ -106,17 +106,18 @@ impl Facts {
     }
 
     /// The tasks that `robot` has not begun, and that another robot could do.
-    fn for_others(&self, robot: RobotId) -> impl Iterator<Item = (RobotId, TaskId)> + '_ {
+    pub(super) fn for_others(&self, robot: RobotId) -> impl Iterator<Item = (RobotId, TaskId)> + '_ {
         let holds = self
             .members
             .get(robot)
             .into_iter()
             .flat_map(|member| &member.holds);
         let held = holds.filter_map(|task| self.record(*task));
-        let has_taker = |task: &Task| {
-            let mut others = self.working().map(Member::robot);
-            others.any(|other| {
-                other.lacks(task.needs()).is_none()
+        let has_taker = move |task: &Task| {
+            let others = self.working().filter(|other| !self.is_overdue_for(other, task));
+            others.map(Member::robot).any(|other| {
+                other.id() != robot
+                    && other.lacks(task.needs()).is_none()
                     && task.fits(&other.capacity())
                     && self.floor.suits(other.id(), task)
             })

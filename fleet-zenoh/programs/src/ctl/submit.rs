@@ -252,6 +252,13 @@ fn show(tasks: &[Task], places: &Written, calendar: &Calendar, json: bool) {
                 "alone",
                 when(written.alone != Alone::default(), show::plain(&written.alone)),
             ),
+            (
+                "interruptible",
+                written
+                    .interruptible
+                    .map(|stops| stops.to_string())
+                    .unwrap_or_default(),
+            ),
             ("note", written.note.clone().unwrap_or_default()),
         ]
     };

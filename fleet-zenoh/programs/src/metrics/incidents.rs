@@ -9,7 +9,7 @@ use fleet_live::{History, Query, View};
 use crate::names::Shown;
 
 /// These kinds have a series also while nobody has them, so that a graph shows 0.
-const KINDS: [&str; 17] = [
+const KINDS: [&str; 18] = [
     "no-majority",
     "kept-out",
     "silent-orchestrator",
@@ -21,6 +21,7 @@ const KINDS: [&str; 17] = [
     "halted",
     "empty",
     "blocked",
+    "overrun",
     "stranded",
     "needs-person",
     "impossible",

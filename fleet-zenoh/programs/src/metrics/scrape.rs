@@ -183,6 +183,15 @@ impl Gauges {
                 found.iter().filter(|other| **other == condition).count() as f64,
             );
         }
+        let overrun = |member: &Member| match turn.node.condition(turn.now, member.robot().id())? {
+            Condition::Overdue(overrun) => Some(overrun.by().as_secs_f64()),
+            _ => None,
+        };
+        self.one(
+            "longest_overrun_seconds",
+            "How long the robot that is most overdue with its work or its drive has been so",
+            roster.members().filter_map(overrun).fold(0.0, f64::max),
+        );
         if let Some(size) = size {
             self.one(
                 "robots_expected",

@@ -54,6 +54,7 @@ impl Work {
         cx: &mut Context<'_>,
     ) -> Result<Reported, ReportError> {
         self.motion.check(task, false)?;
+        self.motion.arrive();
         let release = self.tasks.get(task).and_then(|held| held.task().release());
         if release.is_some_and(|release| release > cx.now.utc) {
             return Err(ReportError::NotReleased);
@@ -82,6 +83,8 @@ impl Work {
         self.commitments.begin(task);
         self.motion.begin_work(cx.now.utc);
         let first = self.tasks.begin(task);
+        self.progress
+            .begin_work(cx.now.time, self.plan.next_work_of(task));
         self.replan(cx);
         self.put_first(task, cx);
         if let Some(epoch) = first {

@@ -9,6 +9,7 @@ use crate::ids::TaskId;
 use crate::message::{Activity, Forfeit};
 use crate::output::{Event, StopReason};
 use crate::task::{Alone, Priority};
+use crate::time::UtcTime;
 
 impl Work {
     /// Makes the body do what the plan says is next.
@@ -33,6 +34,8 @@ impl Work {
         if self.motion.task() == next {
             if next.is_none() {
                 self.charge_if_low(service, cx);
+            } else if self.should_wait_aside(cx) {
+                self.turn_away(StopReason::Later, cx);
             }
             return;
         }
@@ -43,13 +46,36 @@ impl Work {
         self.turn_away(StopReason::Later, cx);
         self.let_urgent_tasks_pass(cx);
         self.shed(0.0, cx);
-        let Some(task) = self.plan.next_task().filter(|_| !self.plan.is_early()) else {
+        let Some(task) = self.plan.next_task().filter(|_| !self.is_early(cx)) else {
             return self.charge_if_low(service, cx);
         };
         if let Some(held) = self.tasks.get(task).filter(|_| self.tasks.may_begin(task, now)) {
             self.charging.set_wanted(None);
             self.motion.start(held, cx);
         }
+    }
+
+    /// When the other robots of the team of the next task will be there at the earliest, if the leader has said so lately.
+    fn team_due(&self, cx: &Context<'_>) -> Option<UtcTime> {
+        let due = self
+            .tasks
+            .team_due(self.plan.next_task()?, cx.now.time, cx.config)?;
+        Some(cx.now.utc + due.since(cx.now.time))
+    }
+
+    fn is_early(&self, cx: &Context<'_>) -> bool {
+        self.plan.is_early(self.team_due(cx))
+    }
+
+    /// Whether the robot comes near a first stop at which it could not begin for a while.
+    fn should_wait_aside(&mut self, cx: &mut Context<'_>) -> bool {
+        let team = self.team_due(cx);
+        let may_wait = |held: &Held| team.is_some() || held.is_for_later(cx.now.utc);
+        if !(self.motion.is_on_the_way() && self.in_hand().is_some_and(may_wait)) {
+            return false;
+        }
+        self.replan(cx);
+        self.plan.should_wait_aside(team)
     }
 
     /// People have halted the robot. It keeps its tasks.
@@ -166,7 +192,7 @@ impl Work {
             let may_go =
                 next.is_some_and(|held| !held.has_begun() && self.tasks.may_begin(held.id(), cx.now.time));
             let is_critical = next.is_some_and(|held| self.priority_of(held.task()) == Priority::Critical);
-            if may_go && !self.plan.is_early() && !self.plan.schedule().strands(0.0, &mut cx.travel) {
+            if may_go && !self.is_early(cx) && !self.plan.schedule().strands(0.0, &mut cx.travel) {
                 match is_critical && self.charging.may_leave(&self.robot).is_some() {
                     true => self.charging.break_off(),
                     false => self.charging.end(),

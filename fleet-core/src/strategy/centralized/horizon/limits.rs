@@ -7,6 +7,7 @@ use super::work::Work;
 use crate::allocate::Routes;
 use crate::context::Context;
 use crate::ids::{RobotId, TaskId};
+use crate::ledger::TaskRecord;
 use crate::membership::Member;
 use crate::resource;
 use crate::sorted::{Sort, SortedMap, SortedSet};
@@ -63,6 +64,12 @@ impl Limits {
         let (mut barred, holder) = (facts.barred(task, now), work.held.get(&task));
         let closed = self.closed.get(&task).into_iter().flat_map(|(robots, _)| robots);
         barred.extend(closed.filter(|robot| Some(*robot) != holder));
+        for (robot, begun) in &work.interruptible {
+            let is_no_higher = |record: &TaskRecord| facts.priority_of(&record.task) <= *begun;
+            if Some(robot) != holder && facts.record(task).is_some_and(is_no_higher) {
+                barred.insert(*robot);
+            }
+        }
         if holder.is_some() && (stays || self.outbid.get(&task).is_some_and(|times| *times >= OUTBID)) {
             barred.extend(work.robot_ids().filter(|robot| Some(robot) != holder));
         }

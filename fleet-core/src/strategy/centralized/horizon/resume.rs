@@ -12,6 +12,7 @@ use crate::ids::{RobotId, TaskId};
 use crate::ledger::TaskRecord;
 use crate::membership::Member;
 use crate::pricing::OwnPrices;
+use crate::schedule::WORTH_INTERRUPTING;
 use crate::sorted::{SortedMap, SortedSet};
 use crate::task::Task;
 
@@ -133,7 +134,13 @@ impl Horizon {
                 member.robot().id(),
                 facts.chargers.docks_for(member.robot(), cx.config),
             );
-            let free = facts.start_of(member, |task| work.held.contains_key(task), cx);
+            let mut free = facts.start_of(member, |task| work.held.contains_key(task), cx);
+            if work.interruptible.contains_key(&id) {
+                free = (
+                    member.robot().pose().place,
+                    free.1.min(cx.now.utc + WORTH_INTERRUPTING),
+                );
+            }
             let room = match self.limits.is_paused(id) {
                 true => 0,
                 false => room.max(planned.get(&id).copied().unwrap_or(0)),

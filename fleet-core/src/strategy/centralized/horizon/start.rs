@@ -8,6 +8,7 @@ use crate::ids::TaskId;
 use crate::ledger::Phase;
 use crate::membership::Member;
 use crate::message::Activity;
+use crate::overrun::Overrun;
 use crate::place::Place;
 use crate::robot::Robot;
 use crate::time::UtcTime;
@@ -36,7 +37,7 @@ impl Facts {
     }
 
     /// Where a robot will be when it is through with what is not to be planned.
-    pub(super) fn start_of(
+    pub(in crate::strategy::centralized) fn start_of(
         &self,
         member: &Member,
         is_planned: impl Fn(&TaskId) -> bool,
@@ -74,7 +75,8 @@ impl Facts {
         } else {
             member.delay.left(cx.now.time)
         };
-        (place, cx.now.utc + busy + delay)
+        let overdue = member.overrun().map_or(Duration::ZERO, Overrun::by);
+        (place, cx.now.utc + busy + delay + overdue)
     }
 }
 

@@ -10,7 +10,8 @@ use crate::ledger::{Phase, TaskRecord};
 use crate::membership::Member;
 use crate::regime::Strategy;
 use crate::sorted::{Sort, SortedMap, SortedSet};
-use crate::time::Time;
+use crate::task::Priority;
+use crate::time::{Time, UtcTime};
 
 /// The work of looking one task up in the facts.
 pub(super) const LOOK: Duration = Duration::from_nanos(300);
@@ -24,6 +25,9 @@ pub(super) struct Work<'a> {
     pub(super) open: Vec<&'a TaskRecord>,
     /// The robots that have a task of a team that has not begun.
     pub(super) in_teams: SortedSet<RobotId>,
+    /// The robots that may interrupt their work while a more urgent task waits, each with the priority of that work. The
+    /// plan has them free, but gives them only tasks of a higher priority.
+    pub(super) interruptible: SortedMap<RobotId, Priority>,
 }
 
 impl<'a> Work<'a> {
@@ -40,6 +44,7 @@ impl<'a> Work<'a> {
             held: SortedMap::new(),
             open: Vec::new(),
             in_teams: SortedSet::new(),
+            interruptible: SortedMap::new(),
         };
         for (task, row) in facts.tasks.iter() {
             let Some(record) = facts.record(task) else {
@@ -65,7 +70,22 @@ impl<'a> Work<'a> {
             }
         }
         work.open.order_by_key(|record| record.submitted);
+        work.interruptible = work.find_interruptible(facts, cx.now.utc);
         work
+    }
+
+    fn find_interruptible(&self, facts: &Facts, now: UtcTime) -> SortedMap<RobotId, Priority> {
+        let begun = |member: &&Member| Some((member.robot().id(), facts.interruptible_work(member)?));
+        let mut robots: SortedMap<RobotId, Priority> = self.robots.iter().filter_map(begun).collect();
+        if !robots.is_empty() {
+            let held = self.held.keys().filter_map(|task| facts.record(*task));
+            let waiting = held
+                .chain(self.open.iter().copied())
+                .filter(|it| !it.task.is_for_later(now));
+            let highest = waiting.map(|record| facts.priority_of(&record.task)).max();
+            robots.retain(|_, begun| Some(*begun) < highest);
+        }
+        robots
     }
 
     pub(super) fn len(&self) -> usize {

@@ -1,0 +1,25 @@
+//! What the robot tells the witnesses of its progress, and what it hears of the progress of its team.
+
+use core::time::Duration;
+
+use super::RobotRole;
+use crate::context::Context;
+use crate::ids::TaskId;
+use crate::message::progress::ProgressMessage;
+
+impl RobotRole {
+    /// Runs after each input, and learns whether the body `tries` to move. Returns what the witnesses should hear now.
+    pub(crate) fn watch_progress(&mut self, tries: bool, cx: &Context<'_>) -> Option<ProgressMessage> {
+        self.work
+            .watch_drive(tries && !self.must_stand(), self.speed(), cx.now.time);
+        let (beat, overrun) = ((self.boot(), self.last_ask()), self.work.overrun(cx.now.time));
+        let before = core::mem::replace(&mut self.reported_overdue, overrun.map(|_| beat.1));
+        (before != self.reported_overdue).then_some(ProgressMessage::Overdue { beat, overrun })
+    }
+
+    /// The leader expects the last of the other robots of the team of `task` in this time, at the earliest.
+    pub(crate) fn expect_team(&mut self, task: TaskId, wait: Duration, cx: &mut Context<'_>) {
+        self.work.expect_team(task, wait, cx.now.time);
+        self.steer_and_claim(cx);
+    }
+}
