@@ -56,7 +56,13 @@ impl Brake {
         orders.close(link.now);
         let (is_working, shows_order) = (orders.record.is_working(), state.has_base() || acts(state));
         let is_active = shows_order || is_working;
+        // A vehicle that reports only nodes must drive on to one, or nobody would know where it stands.
+        let keeps_base = state.position.is_none() && state.has_base();
         if !state.is_automatic() {
+            // After an intervention the vehicle would go on with its order, before a pause could reach it.
+            if shows_order && !keeps_base && (!is_working || leave.ends_work) {
+                self.cancel(state, link);
+            }
             if !state.is_paused && link.is_due(self.pause) {
                 self.forget_pause();
             }
@@ -71,8 +77,6 @@ impl Brake {
             self.has_paused = true;
         }
         let keeps_work = is_working && !leave.ends_work && (can_pause || !leave.must_pause);
-        // A vehicle that reports only nodes must drive on to one, or nobody would know where it stands.
-        let keeps_base = state.position.is_none() && state.has_base();
         if shows_order && !keeps_work && !keeps_base && (!pauses || state.is_paused) {
             self.cancel(state, link);
         }

@@ -39,6 +39,7 @@ mod json;
 mod layout;
 mod link;
 mod message;
+mod mode;
 mod orders;
 #[cfg(feature = "sim")]
 pub mod sim;

@@ -13,6 +13,7 @@ use crate::factsheet::Factsheet;
 use crate::ids::{Ids, Kind};
 use crate::json::{self, Json};
 use crate::message::{Action, Order};
+use crate::mode::{self, STARTUP};
 use crate::state::State;
 use crate::write;
 
@@ -27,8 +28,9 @@ const FACTSHEET_REQUESTS: u32 = 3;
 /// A vehicle of 3.0 that lists more instant actions is told to clear them.
 const LISTED: usize = 20;
 
-/// A vehicle that lists more actions is not asked for its state. Unasked, it sends one within this many seconds.
+/// A vehicle that lists more actions is not asked for its state.
 const CROWDED: usize = 300;
+/// Unasked, a vehicle sends its state within this many seconds.
 const UNASKED: f64 = 35.0;
 
 /// A message for the broker. Publish it with QoS 0, and discard it if the connection is lost first.
@@ -65,6 +67,10 @@ pub(crate) struct Link {
     state: Option<(Arc<State>, Time)>,
     /// The latest state over any connection.
     before: Option<Arc<State>>,
+    /// The latest mode over the present connection, and when it came. It also counts if the rest of its state does not.
+    mode: Option<(String, Time)>,
+    /// Whether the vehicle has said that it does not know its position, and has sent no valid state since.
+    is_lost: bool,
     /// Since when states have come without a silence.
     receiving_since: Time,
     /// What the vehicle has sent since in place of a state.
@@ -90,6 +96,8 @@ impl Link {
             is_connected: false,
             state: None,
             before: None,
+            mode: None,
+            is_lost: false,
             receiving_since: Time::ZERO,
             complaint: None,
             is_offline: false,
@@ -103,7 +111,7 @@ impl Link {
 
     pub(crate) fn set_connected(&mut self, is_connected: bool) {
         (self.is_connected, self.state, self.complaint) = (is_connected, None, None);
-        (self.next_poll, self.is_offline) = (Time::ZERO, false);
+        (self.next_poll, self.is_offline, self.mode) = (Time::ZERO, false, None);
         self.outbox.clear();
     }
 
@@ -118,19 +126,8 @@ impl Link {
                 self.complaint = Some(format!("its {name} has more than {MESSAGE_BYTES} bytes"));
             }
             // A retained state may be of any age.
-            "state" if !is_retained => match State::read(payload).and_then(|state| self.complete(state)) {
-                Ok(mut state) => {
-                    state.loads.take_if(|_| !self.dialect.loads);
-                    state.follow(self.before.as_deref());
-                    if self.state().is_none() {
-                        self.receiving_since = self.now;
-                    }
-                    let state = Arc::new(state);
-                    (self.state, self.before) = (Some((state.clone(), self.now)), Some(state.clone()));
-                    (self.complaint, self.is_offline) = (None, false);
-                    self.next_poll = self.now + span(self.dialect.poll);
-                    return Some(state);
-                }
+            "state" if !is_retained => match State::read(payload).and_then(|state| self.take(state)) {
+                Ok(state) => return state,
                 Err(error) => self.complaint = Some(format!("its state cannot be read: {error}")),
             },
             "factsheet" => self.factsheet = Factsheet::read(payload).ok().or(self.factsheet.take()),
@@ -145,6 +142,31 @@ impl Link {
             _ => {}
         }
         None
+    }
+
+    /// Returns the state, unless the vehicle starts up.
+    fn take(&mut self, state: State) -> Result<Option<Arc<State>>, String> {
+        self.mode = Some((state.mode.clone(), self.now));
+        let is_lost = state.is_localized() == Some(false);
+        if state.mode == STARTUP {
+            (self.state, self.complaint, self.is_offline) = (None, state.words(), false);
+            self.is_lost |= is_lost;
+            return Ok(None);
+        }
+        let mut state = self.complete(state)?;
+        state.loads.take_if(|_| !self.dialect.loads);
+        state.follow(
+            self.before.as_deref(),
+            std::mem::replace(&mut self.is_lost, is_lost),
+        );
+        if self.state().is_none() {
+            self.receiving_since = self.now;
+        }
+        let state = Arc::new(state);
+        (self.state, self.before) = (Some((state.clone(), self.now)), Some(state.clone()));
+        (self.complaint, self.is_offline) = (None, false);
+        self.next_poll = self.now + span(self.dialect.poll);
+        Ok(Some(state))
     }
 
     /// What a state does not say is unknown, and so is the whole vehicle.
@@ -166,7 +188,7 @@ impl Link {
     /// The latest state, unless the vehicle is out of reach.
     pub(crate) fn state(&self) -> Option<&Arc<State>> {
         let (state, at) = self.state.as_ref().filter(|_| !self.is_offline)?;
-        let least = if self.is_crowded() { UNASKED } else { 0.0 };
+        let least = if self.may_ask() { 0.0 } else { UNASKED };
         (self.now.since(*at) <= span(self.dialect.silence.max(least))).then_some(state)
     }
 
@@ -189,10 +211,33 @@ impl Link {
             .is_some_and(|(state, at)| state.actions.len() > CROWDED && self.now.since(*at) <= span(UNASKED))
     }
 
+    fn may_ask(&self) -> bool {
+        !self.is_crowded() && self.allows("stateRequest")
+    }
+
+    /// The vehicle's mode, unless its next state is overdue.
+    fn mode(&self) -> Option<&str> {
+        let (mode, at) = self.mode.as_ref()?;
+        (self.now.since(*at) <= span(UNASKED)).then_some(mode)
+    }
+
+    /// Whether the vehicle may be sent this instant action. One whose mode is unknown must be asked for it, and be stopped.
+    pub(crate) fn allows(&self, action: &str) -> bool {
+        self.mode().is_none_or(|mode| mode::allows(mode, action))
+    }
+
+    pub(crate) fn is_starting(&self) -> bool {
+        self.mode() == Some(STARTUP) && !self.is_offline
+    }
+
     /// Why there is no [`state`](Self::state).
     pub(crate) fn silence(&self) -> String {
         match (&self.complaint, &self.state) {
             _ if !self.is_connected => "there is no connection to the broker".to_owned(),
+            (Some(words), _) if self.is_starting() => {
+                format!("the vehicle is in the mode {STARTUP}: {words}")
+            }
+            _ if self.is_starting() => format!("the vehicle is in the mode {STARTUP}"),
             (Some(complaint), _) => format!("the vehicle is silent: {complaint}"),
             (None, Some(_)) => format!("the vehicle has sent no state for {} s", self.dialect.silence),
             (None, None) => "the vehicle has sent no state".to_owned(),
@@ -201,7 +246,7 @@ impl Link {
 
     /// Sends the requests that are due.
     pub(crate) fn poll(&mut self) {
-        if self.is_connected && self.dialect.poll > 0.0 && !self.is_crowded() && self.now >= self.next_poll {
+        if self.is_connected && self.dialect.poll > 0.0 && self.may_ask() && self.now >= self.next_poll {
             self.next_poll = self.now + span(self.dialect.poll);
             self.send_instant(Kind::Instant, "stateRequest");
         }
@@ -225,18 +270,18 @@ impl Link {
             .is_none_or(|at| received.is_some_and(|received| received >= at + REPEAT))
     }
 
-    /// Sends an instant action if it [is due](Self::is_due).
+    /// Sends an instant action if it [is due](Self::is_due), as soon as the vehicle's mode allows it.
     pub(crate) fn repeat_instant(&mut self, sent: Sent, kind: Kind, name: &str) -> Sent {
-        if !self.is_due(sent) {
+        if !self.is_due(sent) || !self.allows(name) {
             return sent;
         }
         self.send_instant(kind, name);
         self.count(sent)
     }
 
-    /// Sends an order if it is due, and if the vehicle's least time between orders is over.
+    /// Sends an order if it is due, the vehicle is in an automatic mode, and its least time between orders is over.
     pub(crate) fn repeat_order(&mut self, sent: Sent, order: &Order) -> Sent {
-        if !self.is_due(sent) || self.now < self.next_order {
+        if !self.is_due(sent) || self.now < self.next_order || !self.mode().is_none_or(mode::is_automatic) {
             return sent;
         }
         let declared = self.factsheet.as_ref().and_then(|it| it.order_interval);
@@ -251,6 +296,9 @@ impl Link {
     }
 
     pub(crate) fn send_instant_with(&mut self, kind: Kind, name: &str, parameters: BTreeMap<String, Value>) {
+        if !self.allows(name) {
+            return;
+        }
         let action = Action {
             id: self.ids.next(kind),
             kind: name.to_owned(),

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use fleet_core::{Point, limits};
 
 use crate::json::{self, Json};
+use crate::mode;
 
 /// The most errors that people are shown.
 const WORDS: usize = 3;
@@ -207,7 +208,8 @@ impl State {
     }
 
     /// Notes what only the states `before` can show. A vehicle that has left its last node may have been put back there.
-    pub(crate) fn follow(&mut self, before: Option<&State>) {
+    /// One that `was_lost` has said that it does not know its position.
+    pub(crate) fn follow(&mut self, before: Option<&State>, was_lost: bool) {
         let is_new = |action: &ActionState| {
             let is_same = |it: &ActionState| (&it.id, it.status) == (&action.id, action.status);
             before.is_some_and(|before| !before.all_actions().any(is_same))
@@ -215,18 +217,21 @@ impl State {
         let is_put_back = self
             .all_actions()
             .any(|it| it.sets_position && it.status == Status::Finished && is_new(it));
-        if let Some(before) = before {
-            let knows = [before, self].map(|it| it.position.as_ref().map(|at| at.is_localized));
-            let has_found_itself = knows == [Some(false), Some(true)];
-            self.localisations = before.localisations + u64::from(is_put_back || has_found_itself);
-            self.is_at_rest = !before.has_base() && !self.has_base();
-        }
+        let has_found_itself = was_lost && self.is_localized() == Some(true);
+        self.localisations =
+            before.map_or(0, |it| it.localisations) + u64::from(is_put_back || has_found_itself);
+        self.is_at_rest = before.is_some_and(|it| !it.has_base()) && !self.has_base();
         let had_left = before.is_some_and(|it| it.has_left_node && it.last.0 == self.last.0) && !is_put_back;
         self.has_left_node |= had_left || self.is_driving && self.nodes.iter().any(|node| node.sequence > 0);
     }
 
     pub(crate) fn is_automatic(&self) -> bool {
-        ["AUTOMATIC", "SEMIAUTOMATIC"].contains(&self.mode.as_str())
+        mode::is_automatic(&self.mode)
+    }
+
+    /// Whether the vehicle knows its position, if it tells any.
+    pub(crate) fn is_localized(&self) -> Option<bool> {
+        self.position.as_ref().map(|at| at.is_localized)
     }
 
     pub(crate) fn all_actions(&self) -> impl Iterator<Item = &ActionState> {

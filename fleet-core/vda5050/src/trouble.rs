@@ -30,7 +30,7 @@ impl Trouble {
     pub(crate) fn find(link: &Link, layout: &Layout, has_paused: bool) -> Option<Self> {
         let Some(state) = link.state() else {
             return Some(Trouble {
-                is_silence: true,
+                is_silence: !link.is_starting(),
                 reason: link.silence(),
             });
         };

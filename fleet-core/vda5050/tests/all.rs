@@ -4,6 +4,7 @@ mod cases;
 mod layouts;
 #[path = "../../tests/shared/left_out.rs"]
 mod left_out;
+mod modes;
 #[cfg(debug_assertions)]
 #[path = "../../tests/shared/planted_search.rs"]
 mod planted_search;

@@ -7,7 +7,7 @@ use fleet_core::{Body, Load, Place, Point, Progress, Stop, Task, TaskId, TaskSpe
 use fleet_maps::SiteMap;
 use fleet_vda5050::sim::SimulatedVehicle;
 use fleet_vda5050::{Address, Dialect, Publish, Vehicle, Version};
-use serde_json::Value;
+use serde_json::{Value, json};
 
 pub(crate) struct Rig {
     pub(crate) control: Vehicle,
@@ -18,6 +18,8 @@ pub(crate) struct Rig {
     pub(crate) is_deaf: bool,
     /// Whether its states have `newBaseRequest`.
     pub(crate) asks_for_base: bool,
+    /// The keys that its states have in place of their own.
+    pub(crate) overrides: Value,
     /// While this is set, orders wait in it.
     pub(crate) held: Option<Vec<Publish>>,
     pub(crate) sent: Vec<Publish>,
@@ -53,6 +55,7 @@ impl Rig {
             may_move: true,
             is_deaf: false,
             asks_for_base: false,
+            overrides: json!({}),
             held: None,
             sent: Vec::new(),
             dialect,
@@ -84,6 +87,11 @@ impl Rig {
         }
         self.vehicle.step(self.now);
         while let Some(mut message) = self.vehicle.poll_output() {
+            for (key, value) in self.overrides.as_object().unwrap() {
+                let mut state: Value = serde_json::from_slice(&message.payload).unwrap();
+                state[key] = value.clone();
+                message.payload = state.to_string().into_bytes();
+            }
             if self.asks_for_base {
                 message.payload.splice(..1, *br#"{"newBaseRequest":true,"#);
             }

@@ -36,7 +36,7 @@ impl Body for Vehicle {
                 .state()
                 .is_some_and(|state| state.is_paused && !state.is_driving);
         read.mode = match self.state() {
-            Some(state) if state.mode == "STARTUP" => Mode::Unavailable,
+            None if self.link.is_starting() => Mode::Unavailable,
             Some(state) if !state.is_automatic() => Mode::Manual,
             _ => Mode::Automatic,
         };

@@ -168,9 +168,15 @@ impl Vehicle {
     /// it there may say so. Publish the output.
     ///
     /// # Errors
-    /// If the vehicle is silent or drives, or its layout has no node there.
+    /// If the vehicle is silent, drives or is in no automatic mode, or its layout has no node there.
     pub fn init_position(&mut self, point: Point, heading: f64) -> Result<(), String> {
         let state = self.state().ok_or_else(|| self.link.silence())?;
+        if !state.is_automatic() {
+            return Err(format!(
+                "the vehicle is in the mode {}: switch it to AUTOMATIC first",
+                state.mode
+            ));
+        }
         if state.has_base() {
             return Err("the vehicle drives, or has an order: halt it first".to_owned());
         }
@@ -219,7 +225,7 @@ impl Vehicle {
         Trouble::find(&self.link, &self.layout, self.brake.has_paused).or_else(|| Some(aside?.1.clone()))
     }
 
-    /// Returns the latest state, unless the vehicle is out of reach.
+    /// Returns the latest state, unless the vehicle is out of reach or starts up.
     pub fn state(&self) -> Option<&State> {
         self.link.state().map(|state| &**state)
     }
