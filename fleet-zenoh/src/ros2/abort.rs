@@ -9,7 +9,7 @@ use super::message::GoalState;
 pub enum Cause {
     /// Something is in the way, or on the goal.
     Obstacle,
-    /// A fault of the robot that may pass, such as a missing transform.
+    /// A fault of the robot that may pass, such as a missing transform, or a pose on an occupied cell.
     Fault,
     /// The same goal would fail again: it is outside the map, or Nav2 is set up wrongly.
     Lasting,
@@ -23,18 +23,22 @@ impl Cause {
         match code(reply) {
             // The controller: PATIENCE_EXCEEDED, FAILED_TO_MAKE_PROGRESS, NO_VALID_CONTROL.
             104..=106
-            // The planner: START_OCCUPIED, GOAL_OCCUPIED, NO_VALID_PATH.
-            | 205 | 206 | 208 | 305 | 306 | 308
+            // The planner: GOAL_OCCUPIED, NO_VALID_PATH. The route server: NO_VALID_ROUTE.
+            | 206 | 208 | 306 | 308 | 405
             // SMOOTHED_PATH_IN_COLLISION, and COLLISION_AHEAD of the recoveries.
             | 503 | 703 | 714 | 723 => Cause::Obstacle,
             // TF_ERROR.
-            102 | 202 | 302 | 401 | 702 | 712 | 722 | 9002
-            // GOAL_REJECTED, SEND_GOAL_FAILURE, INVALID_PATH, START_OUTSIDE_MAP.
-            | 1 | 2 | 103 | 203 | 303
-            // Timeouts, but for the planner's: it also runs out of time when no way is left.
-            | 107 | 108 | 9003 => Cause::Fault,
+            102 | 202 | 302 | 401 | 702 | 712 | 722 | 732 | 9002
+            // GOAL_REJECTED, SEND_GOAL_FAILURE, INVALID_PATH.
+            | 1 | 2 | 103 | 505
+            // START_OUTSIDE_MAP and START_OCCUPIED are about the robot's own place, so no other way would help.
+            | 203 | 205 | 303 | 305
+            // Timeouts, but for those of a search or a recovery: these also run out of time when no way is left.
+            | 107 | 108 | 502 | 9003 => Cause::Fault,
             // GOAL_OUTSIDE_MAP.
             204 | 304
+            // A tree that asks wrongly: NO_VIAPOINTS_GIVEN, INVALID_EDGE_SCORER_USE, INVALID_INPUT.
+            | 309 | 407 | 713 | 724
             // A controller, planner, graph, smoother or tree that Nav2 does not have.
             | 101 | 201 | 301 | 402 | 501 | 9001 => Cause::Lasting,
             _ => Cause::Unknown,

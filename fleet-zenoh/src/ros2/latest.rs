@@ -35,10 +35,20 @@ struct Slot {
 }
 
 impl<M> Latest<M> {
-    pub(super) fn new(session: &Session, key: String, decode: Decode<M>) -> zenoh::Result<Self> {
+    /// Holds only the messages that are `wanted`.
+    pub(super) fn new(
+        session: &Session,
+        key: String,
+        decode: Decode<M>,
+        wanted: fn(&Sample) -> bool,
+    ) -> zenoh::Result<Self> {
         let slot = Arc::<Mutex<Slot>>::default();
         let shared = slot.clone();
-        let on_sample = move |sample| lock(&shared).fill(sample);
+        let on_sample = move |sample| {
+            if wanted(&sample) {
+                lock(&shared).fill(sample);
+            }
+        };
         Ok(Latest {
             subscriber: session.declare_subscriber(key).callback(on_sample).wait()?,
             session: session.clone(),

@@ -7,7 +7,7 @@ use super::abort::{Cause, reason};
 use super::action::{Action, GoalProgress, with_reason};
 use super::latest::Latest;
 use super::message::action::{Feedback, SendGoal};
-use super::message::{GoalState, Pose};
+use super::message::{GoalState, Pose, PoseStamped, Time};
 use super::readiness::{Readiness, Setback, Verdict, no_server};
 use super::service::Service;
 
@@ -52,6 +52,8 @@ struct State {
     pose: Option<Pose>,
     /// When it came.
     measured: Option<Instant>,
+    /// When it was measured, by the robot's clock. Zero if that is unknown.
+    stamp: Time,
     /// Whether that pose has come since the robot last set out.
     has_new_pose: bool,
     /// The goal that the server has reached since that pose. It only gives the direction of the next drive.
@@ -87,6 +89,7 @@ impl Navigator {
                 cause: None,
                 is_replacement: false,
                 measured: None,
+                stamp: Time::default(),
                 readiness: Readiness::new(get_state),
             }),
         }
@@ -196,7 +199,13 @@ impl Navigator {
 
     /// Tells the navigator where the robot is. A robot at rest sends no feedback.
     pub fn set_pose(&self, pose: Pose) {
-        self.lock().measure(pose, Instant::now());
+        self.lock().measure(pose, Time::default(), Instant::now());
+    }
+
+    /// Like [`set_pose`](Self::set_pose), but ignores a pose that was measured before the one that has just come. AMCL
+    /// publishes the pose at the time of its scan, which the feedback may have overtaken.
+    pub fn set_stamped_pose(&self, pose: PoseStamped, now: Instant) {
+        self.lock().measure(pose.pose, pose.header.stamp, now);
     }
 
     /// Returns when the navigator got its latest [`pose`](Self::pose).
@@ -289,7 +298,7 @@ impl Navigator {
                     let (to, at) = (&goal.pose.pose.position, &feedback.pose.pose.position);
                     state.left = Some((now, (to.x - at.x).hypot(to.y - at.y)));
                 }
-                state.measure(feedback.pose.pose, now);
+                state.measure(feedback.pose.pose, feedback.pose.header.stamp, now);
             }
         }
     }
@@ -300,8 +309,14 @@ impl Navigator {
 }
 
 impl State {
-    const fn measure(&mut self, pose: Pose, now: Instant) {
-        (self.pose, self.measured) = (Some(pose), Some(now));
+    fn measure(&mut self, pose: Pose, stamp: Time, now: Instant) {
+        let is_older =
+            stamp != Time::default() && (stamp.sec, stamp.nanosec) < (self.stamp.sec, self.stamp.nanosec);
+        // The robot's clock can be set back, so a stamp bars others only for a while.
+        if is_older && self.measured.is_some_and(|at| now.duration_since(at) <= FRESH) {
+            return;
+        }
+        (self.pose, self.measured, self.stamp) = (Some(pose), Some(now), stamp);
         (self.has_new_pose, self.reached) = (true, None);
     }
 

@@ -151,6 +151,7 @@ impl Ros2 {
             table.speed_topic.as_deref().unwrap_or("speed_limit"),
         )?;
         let initial_pose = table.resolve("namespace", "initialpose")?;
+        let set_initial_pose = table.resolve("namespace", "set_initial_pose")?;
         let every = table.every()?;
         let resolve =
             |key, name: &Option<String>| name.as_ref().map(|name| table.resolve(key, name)).transpose();
@@ -191,7 +192,7 @@ impl Ros2 {
             has_action: false,
             number: None,
             sensors: Sensors::new(&node, &pose, &battery).map_err(wrong)?,
-            localisations: Localisations::new(&node, &initial_pose).map_err(wrong)?,
+            localisations: Localisations::new(&node, &initial_pose, &set_initial_pose).map_err(wrong)?,
             grants: Grants::new(
                 node.publisher(&grants).map_err(wrong)?,
                 names::robot(robot.id()),
@@ -230,7 +231,7 @@ impl Ros2 {
 
     fn read_sensors(&mut self, now: Instant) {
         if let Some(pose) = self.sensors.new_pose(now) {
-            self.navigator.set_pose(pose);
+            self.navigator.set_stamped_pose(pose, now);
             self.has_pose = true;
         }
         if let Some(pose) = self.navigator.pose() {

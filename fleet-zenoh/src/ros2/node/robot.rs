@@ -2,7 +2,9 @@
 
 use std::time::Duration;
 
-use super::{Ros2Error, Ros2Node, announce, failed, next_number, refused};
+use zenoh::sample::Sample;
+
+use super::{Ros2Error, Ros2Node, announce, failed, next_number, read, refused};
 use crate::ros2::action::{Action, Kind};
 use crate::ros2::cdr::{self, CdrError};
 use crate::ros2::latest::{Decode, Latest};
@@ -13,6 +15,16 @@ use crate::ros2::{Navigator, Worker};
 
 /// Bytes of the covariance of a pose: 6 by 6 numbers.
 const COVARIANCE: usize = 36 * size_of::<f64>();
+/// Bytes of a `service_msgs/msg/ServiceEventInfo`, with its padding.
+const EVENT_INFO: usize = 40;
+
+/// Reads the event of a service: its info, and then a list of at most one request, which begins with a pose.
+fn requested_pose(bytes: &[u8]) -> Result<PoseStamped, CdrError> {
+    match cdr::decode_start::<([u8; EVENT_INFO], u32, PoseStamped)>(bytes)? {
+        (_, 1, pose) => Ok(pose),
+        (info, ..) => Err(CdrError::Value(info[0])),
+    }
+}
 
 /// These methods reach the robot as a node with `rmw_zenoh` if the settings have a domain, and otherwise behind a
 /// bridge. Behind a bridge, actions and services need `rmw_cyclonedds_cpp`.
@@ -85,9 +97,30 @@ impl Ros2Node {
         })
     }
 
+    /// Follows the poses that others send to a `service` such as AMCL's `set_initial_pose`. Only a server whose introspection
+    /// is set to `contents` publishes them.
+    ///
+    /// # Errors
+    /// If ROS does not accept the name of the service, or the session is closed.
+    pub fn follow_pose_requests(&self, service: &str) -> Result<Latest<PoseStamped>, Ros2Error> {
+        // The event of the response follows at once, and must not replace that of the request.
+        let is_request = |sample: &Sample| read(sample, requested_pose).is_ok();
+        self.latest_of(&format!("{service}/_service_event"), requested_pose, is_request)
+    }
+
     fn latest<M>(&self, topic: &str, decode: Decode<M>) -> Result<Latest<M>, Ros2Error> {
+        self.latest_of(topic, decode, |_| true)
+    }
+
+    fn latest_of<M>(
+        &self,
+        topic: &str,
+        decode: Decode<M>,
+        wanted: fn(&Sample) -> bool,
+    ) -> Result<Latest<M>, Ros2Error> {
         let topic = name::topic(topic).map_err(refused("topic", topic))?;
-        Latest::new(&self.session, self.key(topic), decode).map_err(failed("the topic was not subscribed"))
+        Latest::new(&self.session, self.key(topic), decode, wanted)
+            .map_err(failed("the topic was not subscribed"))
     }
 
     fn action(&self, name: &str, kind: Kind, patience: Duration) -> Result<Action, name::NameError> {

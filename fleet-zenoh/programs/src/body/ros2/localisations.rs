@@ -11,7 +11,8 @@ const ANSWER: Duration = Duration::from_secs(5);
 const CORRECTION: f64 = 1.0;
 
 pub(super) struct Localisations {
-    topic: Latest<PoseStamped>,
+    /// The topic and the service by which it can be told.
+    sources: [Latest<PoseStamped>; 2],
     frame: String,
     /// Where the robot was last told that it is, and when.
     told: Option<(Point, Instant)>,
@@ -21,9 +22,9 @@ pub(super) struct Localisations {
 }
 
 impl Localisations {
-    pub(super) fn new(node: &Ros2Node, topic: &str) -> Result<Self, Ros2Error> {
+    pub(super) fn new(node: &Ros2Node, topic: &str, service: &str) -> Result<Self, Ros2Error> {
         Ok(Localisations {
-            topic: node.follow_pose(topic)?,
+            sources: [node.follow_pose(topic)?, node.follow_pose_requests(service)?],
             frame: node.settings().frame.clone(),
             told: None,
             taken: None,
@@ -34,9 +35,11 @@ impl Localisations {
     /// The robot reports that it is `here`. Topics overtake each other, so only the place shows which pose is the answer.
     pub(super) fn note_pose(&mut self, here: Point, now: Instant) {
         // A kept message says nothing of where the robot is today.
-        if let Some(Ok(told)) = self.topic.take_published()
-            && told.is_in(&self.frame)
-        {
+        let poses = self
+            .sources
+            .iter()
+            .filter_map(|source| source.take_published()?.ok());
+        for told in poses.filter(|told| told.is_in(&self.frame)) {
             let at = told.pose.position;
             (self.told, self.taken) = (Some((Point::new(at.x, at.y), now)), None);
         }

@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use fleet_zenoh::ros2::message::{BatteryState, Pose, PoseStamped};
+use fleet_zenoh::ros2::message::{BatteryState, PoseStamped};
 use fleet_zenoh::ros2::{Latest, Ros2Error, Ros2Node};
 use tracing::warn;
 
@@ -83,9 +83,9 @@ impl Sensors {
     }
 
     /// The pose, if the robot has published one since the last call.
-    pub(super) fn new_pose(&mut self, now: Instant) -> Option<Pose> {
+    pub(super) fn new_pose(&mut self, now: Instant) -> Option<PoseStamped> {
         let why = match self.pose.latest.take(now)? {
-            Ok(pose) if pose.is_in(&self.frame) => return Some(pose.pose),
+            Ok(pose) if pose.is_in(&self.frame) => return Some(pose),
             Ok(pose) => format!(
                 "a pose in the frame {:?} is no place in {:?} (ros2.frame)",
                 pose.header.frame_id, self.frame

@@ -17,7 +17,7 @@ use crate::processes::{LONG, free_port, until};
 use crate::stock;
 
 /// A body without a fleet, its server and their router.
-fn body(more: &str) -> (Session, Server, Ros2) {
+pub(super) fn body(more: &str) -> (Session, Server, Ros2) {
     let (router, endpoint) = stock::router(free_port);
     let server = Server::new(&endpoint, NAVIGATE);
     let more = format!("robot.id = 'r'\nros2.namespace = 'robot_7'\nros2.domain = 0\n{more}");
@@ -56,8 +56,8 @@ fn only_the_codes_of_obstacles_block_a_drive() {
             );
         }
     };
-    check(&[104, 105, 106, 205, 206, 208], Progress::Blocked);
-    check(&[101, 201, 204, 9001], Progress::Impossible);
+    check(&[104, 105, 106, 206, 208, 405], Progress::Blocked);
+    check(&[101, 201, 204, 309, 407, 713, 724, 9001], Progress::Impossible);
     check(&[100, 207, 12345], Progress::Failed);
 }
 
@@ -72,16 +72,30 @@ fn a_goal_is_sent_again_after_a_transform_error_until_the_patience_is_over() {
         });
         assert_eq!(end, Progress::Finished);
     }
+    let end = end_of_aborts(&mut body, &server, 102);
+    assert!(matches!(end, Progress::Failed(_)), "{end:?}");
+}
+
+/// How a drive ends of which Nav2 aborts each goal with this `code`.
+fn end_of_aborts(body: &mut Ros2, server: &Server, code: u16) -> Progress {
     body.drive(Place::at(1.0, 0.0), Instant::now());
-    let end = thread::scope(|scope| {
-        let end = scope.spawn(|| end_of(&mut body, || ()));
+    thread::scope(|scope| {
+        let end = scope.spawn(|| end_of(body, || ()));
         until("the patience is over", || {
-            server.accept_waiting().inspect(|goal| server.abort(goal, 102));
+            server.accept_waiting().inspect(|goal| server.abort(goal, code));
             end.is_finished().then_some(())
         });
         end.join().unwrap()
-    });
-    assert!(matches!(end, Progress::Failed(_)), "{end:?}");
+    })
+}
+
+#[test]
+fn a_robot_on_an_occupied_cell_has_a_fault_and_no_obstacle() {
+    let (_router, server, mut body) = body("ros2.patience = 5");
+    for code in [205, 305] {
+        let end = end_of_aborts(&mut body, &server, code);
+        assert!(matches!(end, Progress::Failed(_)), "{code}: {end:?}");
+    }
 }
 
 #[test]

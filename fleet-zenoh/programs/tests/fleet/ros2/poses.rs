@@ -1,11 +1,14 @@
-//! The poses of AMCL: it is silent at rest, corrects in steps, and takes a new pose on `initialpose`.
+//! The poses of AMCL: it is silent at rest, corrects in steps, and takes a new pose on `initialpose` or by a service.
 
 use std::thread;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
+use fleet_core::Place;
+use fleet_deploy::body::{Body, Ros2};
 use fleet_zenoh::ros2::message::{Message, Pose, PoseStamped};
-use zenoh::Wait;
+use zenoh::{Session, Wait};
 
+use super::nav2::body;
 use super::server::{CANCELED, SUCCEEDED, request, target};
 use super::traffic::corridor;
 use super::{AMCL, Site, status_of_robot, submit, wait_for_phase};
@@ -81,4 +84,62 @@ fn poses_that_come_only_in_steps_and_never_at_rest_need_nobody() {
         server.end(&goal, SUCCEEDED, "");
     }
     wait_for_phase(fleet, "t", "done");
+}
+
+/// A pose on the x axis, of this second of the robot's clock.
+fn stamped(second: i32, x: f64) -> Vec<u8> {
+    let mut pose = PoseStamped::default();
+    (pose.header.stamp.sec, pose.pose) = (second, Pose::on_floor(x, 0.0, 0.0));
+    pose.encode()
+}
+
+/// Publishes the `messages` again and again, until the body has a pose at `x`.
+fn publish_until(ros: &Session, body: &mut Ros2, messages: &[(&str, &[u8])], x: f64) {
+    until("the body has the pose", || {
+        for (key, message) in messages {
+            ros.put(*key, message.to_vec()).wait().unwrap();
+        }
+        body.look(Instant::now());
+        (body.pose().place == Place::at(x, 0.0)).then_some(())
+    });
+}
+
+#[test]
+fn the_pose_of_an_earlier_scan_does_not_replace_the_feedback() {
+    const FEEDBACK: &str = "0/robot_7/navigate_to_pose/_action/feedback/any::dds_::Type_/RIHS01_0";
+    let (ros, _server, mut body) = body("");
+    let pose = stamped(102, 3.0);
+    let feedback = [&pose[..4], &[0; 16], &pose[4..]].concat();
+    publish_until(&ros, &mut body, &[(AMCL, &stamped(100, 1.0))], 1.0);
+    let began = Instant::now();
+    publish_until(&ros, &mut body, &[(FEEDBACK, &feedback)], 3.0);
+    // The robot's clock may have been set back, so such a pose counts in the end.
+    publish_until(&ros, &mut body, &[(AMCL, &stamped(101, 2.0))], 2.0);
+    assert!(began.elapsed() >= Duration::from_secs(2));
+    let both = [(FEEDBACK, &feedback[..]), (AMCL, &stamped(103, 4.0))];
+    publish_until(&ros, &mut body, &both, 4.0);
+}
+
+#[test]
+fn a_call_of_set_initial_pose_counts_as_a_localisation() {
+    const EVENTS: &str =
+        "0/robot_7/set_initial_pose/_service_event/nav2_msgs::srv::dds_::SetInitialPose_Event_/RIHS01_0";
+    let (ros, _server, mut body) = body("");
+    publish_until(&ros, &mut body, &[(AMCL, &stamped(100, 1.0))], 1.0);
+    // The kind of event, 39 bytes that name the call, a list of requests, and one of responses.
+    let event = |kind, lists: &[&[u8]]| [&[0, 1, 0, 0, kind], &[0; 39][..], &lists.concat()].concat();
+    let (none, one) = (0_u32.to_le_bytes(), 1_u32.to_le_bytes());
+    let pose = [7.0, 0.0, 0.0, 0.0, 0.0, 0.0, 1.0].map(f64::to_le_bytes).concat();
+    let header = [&[0; 8][..], &4_u32.to_le_bytes(), b"map\0", &[0; 4]].concat();
+    let request = event(1, &[&one, &header, &pose, &[0; 288], &none]);
+    let response = event(2, &[&none, &one, &[0]]);
+    let messages = [
+        (EVENTS, &request[..]),
+        (EVENTS, &response),
+        (AMCL, &stamped(101, 7.1)),
+    ];
+    until("it counts", || {
+        publish_until(&ros, &mut body, &messages, 7.1);
+        (body.read_state().localisations > 0).then_some(())
+    });
 }
