@@ -6,16 +6,15 @@ use std::time::Duration;
 use ureq::Agent;
 use ureq::tls::{RootCerts, TlsConfig};
 
-const TIMEOUT: Duration = Duration::from_secs(10);
-
 /// A blocking client that goes to the given address only: it follows no redirect, and uses no proxy.
-pub(crate) fn agent(roots: RootCerts) -> Agent {
+/// A request may take `timeout`.
+pub(crate) fn agent(roots: RootCerts, timeout: Duration) -> Agent {
     let tls = TlsConfig::builder()
         .root_certs(roots)
         .unversioned_rustls_crypto_provider(Arc::new(rustls::crypto::ring::default_provider()));
     let config = Agent::config_builder()
         .tls_config(tls.build())
-        .timeout_global(Some(TIMEOUT))
+        .timeout_global(Some(timeout))
         .http_status_as_error(false)
         .max_redirects(0)
         .proxy(None);

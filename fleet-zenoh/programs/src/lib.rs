@@ -30,6 +30,7 @@ pub mod gateway;
 mod health;
 mod holds;
 mod http_client;
+mod jitter;
 pub mod links;
 pub mod log;
 pub mod manifests;

@@ -22,11 +22,14 @@ use super::cursor::Cursor;
 use super::kinds::Kinds;
 use super::log::Lost;
 use super::progress::event_id;
+use crate::jitter::jittered;
 use crate::setup::WebhookTable;
 use crate::{Wrong, http_client, node};
 
 /// Time between two looks for new events.
 const LOOK: Duration = Duration::from_millis(100);
+/// How long a receiver may take to answer. Standard Webhooks recommends 15 to 30 s.
+const ANSWER: Duration = Duration::from_secs(30);
 /// The pause after a failure doubles up to this.
 const LONGEST_PAUSE: Duration = Duration::from_secs(30);
 /// A receiver gets no longer pause than this by `Retry-After`.
@@ -70,7 +73,7 @@ impl Webhook {
             url,
             key: event_id(&(table.url.clone() + &table.what.join(" "))),
             secrets,
-            agent: http_client::agent(roots.unwrap_or(RootCerts::WebPki)),
+            agent: http_client::agent(roots.unwrap_or(RootCerts::WebPki), ANSWER),
             kinds: Kinds::new(table.what.clone())?,
             trouble: Mutex::default(),
         })
@@ -131,7 +134,7 @@ impl Webhook {
                     }
                     self.set_trouble((pause.is_some() || asked > LONGEST_PAUSE).then_some(trouble));
                     let longer = pause.map_or(LOOK, |pause| LONGEST_PAUSE.min(2 * pause));
-                    sleep(asked.max(*pause.insert(longer)), feed);
+                    sleep(asked + jittered(*pause.insert(longer)), feed);
                 }
             }
         }
@@ -215,7 +218,7 @@ fn retry_after(text: &str) -> Option<Duration> {
 fn sleep(pause: Duration, feed: &Feed) {
     let began = Instant::now();
     while began.elapsed() < pause && !feed.0.stops.load(Ordering::Relaxed) {
-        thread::sleep(LOOK);
+        thread::sleep(LOOK.min(pause.saturating_sub(began.elapsed())));
     }
 }
 

@@ -8,6 +8,7 @@ use fleet_vda5050::Vehicle;
 use fleet_vda5050::sim::SimulatedVehicle;
 use tracing::{info, warn};
 
+use crate::jitter::jittered;
 use crate::mqtt::{Broker, Connection, Inbound};
 use crate::node;
 
@@ -104,7 +105,7 @@ impl Line {
             }
         }
         if let Some(reason) = closed.map(|reason| format!("{}: {reason}", broker.url)) {
-            (*connection, *next) = (None, Instant::now() + RECONNECT);
+            (*connection, *next) = (None, Instant::now() + jittered(RECONNECT));
             self.vehicle.handle_disconnected();
             if self.failure.replace(reason.clone()).is_none() {
                 warn!("vda5050.broker: {reason}");

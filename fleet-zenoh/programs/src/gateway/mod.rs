@@ -15,6 +15,7 @@ use fleet_vda5050::Vehicle;
 use fleet_vda5050::sim::SimulatedVehicle;
 use tracing::{error, error_span, info, warn};
 
+use crate::jitter::jittered;
 use crate::map::RobotMap;
 use crate::mqtt::Broker;
 use crate::setup::{Settings, VehicleSettings};
@@ -118,11 +119,11 @@ impl Robot<'_> {
                 true => (2 * pause).clamp(PAUSES[0], PAUSES[1]),
                 false => PAUSES[0],
             };
+            let (failed, pause) = (Instant::now(), jittered(pause));
             error!(
-                "the robot has ended, and starts again in {} s: {reason}",
-                pause.as_secs()
+                "the robot has ended, and starts again in {:.1} s: {reason}",
+                pause.as_secs_f64()
             );
-            let failed = Instant::now();
             while failed.elapsed() < pause && !stop.load(Ordering::Relaxed) {
                 thread::sleep(LOOK);
             }

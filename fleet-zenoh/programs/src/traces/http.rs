@@ -1,6 +1,7 @@
 //! OTLP over HTTP, with a blocking client: the SDK exports from a thread without a runtime.
 
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
 
 use opentelemetry_http::{Bytes, HttpClient, HttpError, Request, Response};
 use opentelemetry_otlp::{Protocol, SpanExporter, WithExportConfig, WithHttpConfig};
@@ -9,6 +10,8 @@ use ureq::Agent;
 use ureq::tls::RootCerts;
 
 use crate::http_client;
+
+const TIMEOUT: Duration = Duration::from_secs(10);
 
 const PATH: &str = "/v1/traces";
 
@@ -19,7 +22,7 @@ pub(super) fn exporter(url: &str) -> Result<SpanExporter, String> {
         ));
     }
     let client = Client {
-        agent: http_client::agent(RootCerts::WebPki),
+        agent: http_client::agent(RootCerts::WebPki, TIMEOUT),
         fails: AtomicBool::new(false),
     };
     let base = url.trim_end_matches('/').trim_end_matches(PATH);

@@ -453,6 +453,24 @@ fn a_webhook_gets_an_event_again_until_it_takes_it() {
 }
 
 #[test]
+fn a_webhook_waits_15_s_for_an_answer() {
+    let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+    let secret = folder("http-slow-secret").join("secret");
+    fs::write(&secret, "A".repeat(32)).unwrap();
+    let url = format!("http://{}/hook", listener.local_addr().unwrap());
+    let hook = format!("[[webhook]]\nurl = {url:?}\nsecret_file = {secret:?}");
+    let fleet = Fleet::with("http-webhook-slow", 1, &format!("{CARRIES}\n{hook}"));
+    assert!(fleet.ctl_with(&["submit"], "id,x,y\nt,1,0\n").status.success());
+    listener.set_nonblocking(true).unwrap();
+    let (stream, _) = until("an event comes", || listener.accept().ok());
+    stream.set_nonblocking(false).unwrap();
+    stream.set_read_timeout(Some(Duration::from_secs(15))).unwrap();
+    let mut stream = BufReader::new(stream);
+    read_message(&mut stream);
+    assert!(stream.fill_buf().is_err(), "the sender has hung up");
+}
+
+#[test]
 fn a_webhook_is_signed_with_two_secrets_waits_as_it_is_asked_and_ends_at_410() {
     let (listener, secrets) = (TcpListener::bind("127.0.0.1:0").unwrap(), folder("http-secrets"));
     let [new, old] = ["A", "B"].map(|letter| {
