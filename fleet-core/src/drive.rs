@@ -29,6 +29,7 @@ mod state;
 mod trace;
 mod trip;
 pub mod velocity;
+mod wind_down;
 mod work;
 
 use alloc::collections::VecDeque;

@@ -13,6 +13,7 @@ mod safety;
 mod stops;
 mod traffic;
 mod velocity;
+mod wind_down;
 
 use std::time::Duration;
 

@@ -111,6 +111,9 @@ static inline double fleet_body_leeway(const fleet_body *b, size_t index);
 static inline size_t fleet_body_corner(const fleet_body *b, size_t passed);
 /* For how many seconds from this moment the body may go on with its command. 0 means that it must stand still. */
 static inline double fleet_body_time_left(const fleet_body *b);
+/* After FLEET_STOP during work: the body stands, and still brings the work to a safe end, as by stowing its arm. If the task was
+ * cancelled, `robot` then waits longer for the answer. This holds until the command ends. */
+static inline void fleet_body_winds_down(fleet_body *b);
 /* These end the command, once the body stands still. They return false if there is none. The texts may be NULL. */
 static inline bool fleet_body_done(fleet_body *b, const fleet_state *state, const char *result);
 static inline bool fleet_body_failed(fleet_body *b, const fleet_state *state, const char *why);
@@ -368,7 +371,7 @@ struct fleet_body {
     fleet_settings settings;
     fleet_size size;
     fleet_command command;
-    bool busy, halted, told_to_stop, orphan; /* the connection of an orphan is gone, so it gets no answer */
+    bool busy, halted, told_to_stop, winds_down, orphan; /* the connection of an orphan is gone, so it gets no answer */
     uint64_t seq, seq_at_hello;
     double sent[FB_SENT]; /* when the last state lines were sent, by seq */
     bool has_load, skipping; /* whether the last state had a load; whether this line is too long */
@@ -461,6 +464,7 @@ static inline void fb_note_state(fleet_body *b, const fleet_state *s) {
 static inline void fb_queue_state(fleet_body *b) {
     b->sent[++b->seq % FB_SENT] = fleet_body_now();
     fb_put_whole(fb_new_line(b), "{\"seq\":", b->seq);
+    if (b->busy && b->winds_down) fb_put(&b->line, ",\"winding_down\":true");
     fb_queue(b, &b->line);
     fb_queue(b, &b->state);
 }
@@ -582,7 +586,7 @@ static inline fleet_event fb_on_command(fleet_body *b, const char **f) {
         b->command.kind = (fleet_kind)kind, b->command.id = id;
         const char *wrong = fb_until(b, f, &b->until) ? fb_read_command(b, f) : "seq or for";
         if (!wrong) {
-            b->halted = b->told_to_stop = b->orphan = false;
+            b->halted = b->told_to_stop = b->winds_down = b->orphan = false;
             if ((b->busy = fleet_body_now() < b->until)) return FLEET_COMMAND;
             fb_answer(b, id, "expired", NULL, NULL);
             return FLEET_NOTHING;
@@ -763,6 +767,7 @@ static inline double fleet_body_time_left(const fleet_body *b) {
     double left = b->until - fleet_body_now();
     return b->busy && !b->halted && !b->orphan && left > 0 ? left : 0;
 }
+static inline void fleet_body_winds_down(fleet_body *b) { b->winds_down = true; }
 static inline bool fleet_body_done(fleet_body *b, const fleet_state *state, const char *result) {
     return fb_end(b, state, "done", ",\"result\":", result);
 }

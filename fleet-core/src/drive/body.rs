@@ -67,6 +67,8 @@ pub trait Body {
     fn work(&mut self, task: &Task, stop: usize);
 
     /// Stops driving, working or charging in a safe way. The body may be standing already.
+    ///
+    /// If its task was cancelled, the body may then [wind its work down](Notice::WindDown).
     fn halt(&mut self);
 
     /// Returns the progress of the latest command. Each step calls this before it starts a drive, work or a charge.
@@ -245,7 +247,7 @@ impl BodyCommand<'_> {
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum Progress {
-    /// The body is still carrying out the command. After a halt: it is still braking.
+    /// The body is still carrying out the command. After a halt: it is still braking, or winds its work down.
     Busy,
     /// The body has finished the command, and stands still.
     Finished,
@@ -304,6 +306,9 @@ pub enum Notice {
     Blocked(String),
     /// Nobody knows where the load is, for this reason. [`GivenBack`](Self::GivenBack) follows.
     InDoubt(String),
+    /// The body is still [busy](Progress::Busy) with work that was cancelled, or that makes way for other work. It may take
+    /// this long to wind it down, as by stowing its arm, and gets no command but halts until it has finished.
+    WindDown(Duration),
 }
 
 impl<B: Body + ?Sized> Body for Box<B> {

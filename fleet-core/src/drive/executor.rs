@@ -18,6 +18,7 @@ use super::reports::Reports;
 use super::retries::Retries;
 use super::stage::{ASK_AGAIN, Goal, Job, LOOK, Stage};
 use super::trip::{Next, Trip};
+use super::wind_down::WindDown;
 use super::work::{self, Start, Work};
 use crate::ids::TaskId;
 use crate::load::Load;
@@ -55,6 +56,7 @@ pub struct Executor<B: Body> {
     trip: Trip,
     retries: Retries,
     work: Work,
+    wind_down: WindDown,
     load: LoadCheck,
     reports: Reports,
     /// Whether the body has ever had own prices.
@@ -78,6 +80,7 @@ impl<B: Body> Executor<B> {
             trip: Trip::default(),
             retries: Retries::default(),
             work: Work::default(),
+            wind_down: WindDown::None,
             load: LoadCheck::default(),
             reports: Reports::default(),
             has_priced: false,
@@ -105,6 +108,7 @@ impl<B: Body> Executor<B> {
             self.give_back_in_doubt(reason);
         }
         let progress = self.machine.look(now);
+        self.wind_down.note_look(now, &progress, self.machine.body_mut());
         if self.machine.has_news() {
             return self.check(now, node);
         }
@@ -198,6 +202,7 @@ impl<B: Body> Executor<B> {
         let has_wrong_load = !self.doubts.is_unsafe() && self.load.mismatch(self.stepped).is_some();
         match self.doubts.get() {
             Some(Standstill::Safety) if has_wrong_load => Some(Standstill::Load),
+            None if self.wind_down.goes_on() => Some(Standstill::Work),
             None if self.arrival.has_just_strayed(self.stepped) => Some(Standstill::OffWay),
             doubt => doubt.or(self.course.standstill(self.stage)),
         }
@@ -256,7 +261,7 @@ impl<B: Body> Executor<B> {
     }
 
     const fn is_held_back(&self) -> bool {
-        self.goal.is_held_back_by(self.doubts.get())
+        self.wind_down.goes_on() || self.goal.is_held_back_by(self.doubts.get())
     }
 
     /// Whether the node has given up the charger, so that another robot may get it.
@@ -279,6 +284,9 @@ impl<B: Body> Executor<B> {
                 Progress::InDoubt(reason) => self.work.note_doubt(task, reason),
                 _ => {}
             }
+        }
+        if self.stage == Stage::Work && !self.is_charging() {
+            self.wind_down = WindDown::Halted;
         }
         self.course.note_stop();
         self.machine.halt();
@@ -377,7 +385,8 @@ impl<B: Body> Executor<B> {
         self.machine.read(now);
         let task = |job: &Job| (job.task.id(), job.epoch, job.task.stops()[job.stop].place);
         let (state, motion) = (*self.machine.state(), self.machine.motion());
-        let intent = match self.course.has_spare_floor() || motion.may_be_in_dock(state.footprint) {
+        let is_at_stop = self.wind_down.goes_on() || motion.may_be_in_dock(state.footprint);
+        let intent = match self.course.has_spare_floor() || is_at_stop {
             true => Intent::Stand,
             false => self.goal.intent(self.stage),
         };
@@ -387,6 +396,7 @@ impl<B: Body> Executor<B> {
             state,
             pricing: self.has_priced.then_some(pricing),
             is_unsafe: self.doubts.is_unsafe(),
+            is_overdue: self.wind_down.is_overdue(now),
             map: self.doubts.new_map(),
             is_suspended: self.doubts.is_suspended(),
             task: self.goal.job().map(task),

@@ -75,7 +75,7 @@ pub enum Standstill {
     Blocked,
     /// The [load](super::Body::load) of the body is not what the fleet knows.
     Load,
-    /// The robot is at its stop, and the body has not ended the work in which it was halted.
+    /// The body has not ended the work in which it was halted, or still [winds it down](super::Notice::WindDown).
     Work,
     /// The body cannot have reached its pose. The robot goes on when the pose is back, the body was
     /// [localised anew](BodyState::localisations), or a person [confirms](crate::orders::Command::ConfirmPoses) the pose.
@@ -131,6 +131,8 @@ pub(super) struct Query {
     pub(super) state: BodyState,
     /// Whether the body reports that its safety check fails.
     pub(super) is_unsafe: bool,
+    /// Whether it takes too long to wind its work down. It must still be permitted to finish that.
+    pub(super) is_overdue: bool,
     /// The hash of a new map.
     pub(super) map: Option<u64>,
     /// Whether an invalid pose has kept the robot from taking tasks.
@@ -273,7 +275,7 @@ impl Query {
         }
         let effect = match self.state.mode {
             _ if self.is_unsafe || self.news.mismatch.is_some() => Effect::Abort,
-            Mode::Automatic if self.news.trouble.is_none() => Effect::None,
+            Mode::Automatic if self.news.trouble.is_none() && !self.is_overdue => Effect::None,
             _ => Effect::Drain,
         };
         turn.node.set_body_effect(turn.now, effect, turn.travel);

@@ -399,6 +399,23 @@ static void a_halt_is_answered_once_the_body_stands(void) {
     fleet_body_done(body, &state, NULL);
     ANSWER("{'id':2,'is':'done'}");
 }
+static void a_wind_down_is_told_until_the_answer(void) {
+    for (unsigned id = 1; id <= 2; id++) {
+        say("{'do':'work','id':%u,'seq':%u,'for':1,'name':'a','stop':0,'epoch':1,'service':9}", id, seq);
+        NEXT(FLEET_COMMAND);
+        report();
+        CHECK(!strstr(heard, "winding_down"));
+        say("{'do':'halt','id':%u}", id);
+        NEXT(FLEET_STOP);
+        fleet_body_winds_down(body);
+        report();
+        CHECK(strstr(heard, quoted(",'winding_down':true,")) != NULL);
+        fleet_body_stopped(body, &state);
+        ANSWER(id == 1 ? "{'id':1,'is':'stopped'}" : "{'id':2,'is':'stopped'}");
+        report();
+        CHECK(!strstr(heard, "winding_down"));
+    }
+}
 static void a_stop_that_nobody_asked_for_is_a_failure(void) {
     drive(1);
     fleet_body_stopped(body, &state);
@@ -675,6 +692,7 @@ int main(int argc, char **argv) {
     RUN(a_later_continue_revives_nothing);
     RUN(a_command_that_has_expired_does_not_start);
     RUN(a_halt_is_answered_once_the_body_stands);
+    RUN(a_wind_down_is_told_until_the_answer);
     RUN(a_stop_that_nobody_asked_for_is_a_failure);
     RUN(no_hello_comes_until_the_body_stands);
     RUN(a_second_command_stops_the_first_and_does_not_start);

@@ -127,6 +127,10 @@ class Run:
         self.returned = False  # by itself: without an exception, and without having learnt of a stop
         self.undisturbed = False  # and neither the `halt` function nor the end of its time can be the cause
 
+    def winds_down(self) -> bool:
+        """Whether this is work that `robot` has halted. Only `robot` knows why, and so how long its end may take."""
+        return isinstance(self.command, Work) and self.validity.end == "stopped"
+
     def watch(self, worker: Worker, stopping: float) -> None:
         """Starts the handler, stops it when the command ends, and returns when the body stands still."""
         validity = self.validity
@@ -141,7 +145,7 @@ class Run:
             self.handlers.loop.call_soon_threadsafe(self.cancel)
             self.handlers.halt()
             with validity.changed:
-                in_time = validity.changed.wait_for(lambda: self.ended, late - now())
+                in_time = validity.changed.wait_for(lambda: self.ended, None if self.winds_down() else late - now())
             if not in_time:
                 trouble = f"the handler of {self.command} goes on {stopping} s after it was told to stop"
                 log.error("%s: it blocks, has caught the cancellation, or needs a longer timing.stopping", trouble)

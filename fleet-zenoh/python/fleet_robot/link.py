@@ -86,6 +86,7 @@ class Connection:
         self.state: Json = {}
         self.stopping = 0.0
         self.current: tuple[object, Validity] | None = None  # the id of the command that has no answer yet
+        self.run: Run | None = None  # of that command, until the body stands still
         self.way: Way | None = None  # of the latest command, if that is a drive that may grow
         self.answered: threading.Event | None = None  # of the latest command
         self.reporter: threading.Thread | None = None
@@ -196,8 +197,9 @@ class Connection:
             log.error("%s", answer["why"])
         else:
             if validity.left():
-                run = Run(self.handlers, handler, command, validity)
+                self.run = run = Run(self.handlers, handler, command, validity)
                 run.watch(self.link.worker, self.stopping)
+                self.run = None
             answer = {"is": validity.end}
         if self.closed.is_set():
             return
@@ -233,6 +235,8 @@ class Connection:
     def send_state(self) -> None:
         with self.sending:
             self.state = state.read(self.handlers, self.state)
+            if (run := self.run) and run.winds_down():
+                self.state["winding_down"] = True
             self.seq += 1
             self.sent.pop(self.seq - REMEMBERED, None)
             self.sent[self.seq] = now()

@@ -151,6 +151,7 @@ class Robot:
 
         It is called at the start, as soon as a command is halted or expires, and after a handler that was stopped or has failed.
         So it runs beside the handler, and also when the body stands already. If it raises, it is called again.
+        After a cancelled task it may take longer than `timing.stopping`, as to stow an arm, while the pose stays the same.
         """
         return self._add("halt", function)
 

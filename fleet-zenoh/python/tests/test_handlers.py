@@ -122,6 +122,33 @@ class Async(Case):
         self.assertEqual(self.answer(), {"is": "stopped"})
         self.assertNotIn("unavailable", self.state)
 
+    def test_halted_work_winds_down_and_leaves_its_time_limit_to_robot(self):
+        gate = self.gate()
+
+        @self.robot.work
+        async def work(job):
+            try:
+                self.events.append("reaches")
+                await asyncio.sleep(100)
+            finally:
+                while not gate.is_set():
+                    await asyncio.sleep(0.01)
+
+        self.start()
+        self.accept(stopping=0.05)
+        self.command("work")
+        self.happens("reaches")
+        self.no_answer()
+        self.assertNotIn("winding_down", self.state)
+        self.halt()
+        self.state_with(lambda state: state.get("winding_down"))
+        self.no_answer(5)
+        self.assertEqual((self.state.get("unavailable"), self.logged()), (None, ""))
+        gate.set()
+        self.assertEqual(self.answer(), {"is": "stopped"})
+        self.no_answer()
+        self.assertNotIn("winding_down", self.state)
+
     def test_a_timeout_within_a_handler_is_no_halt(self):
         @self.robot.drive
         async def drive(to):

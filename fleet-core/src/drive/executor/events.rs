@@ -68,7 +68,10 @@ impl<B: Body> Executor<B> {
                     permitted,
                 });
             }
-            _ => self.stop(Some(why)),
+            _ => {
+                self.stop(Some(why.clone()));
+                self.wind_down.note_stop(&why);
+            }
         }
     }
 

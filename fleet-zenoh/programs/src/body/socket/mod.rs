@@ -11,6 +11,7 @@ mod prices;
 mod protocol;
 mod size;
 mod steering;
+mod wind_down;
 
 use std::collections::BTreeMap;
 use std::process::ExitCode;
@@ -38,6 +39,7 @@ use frame::Origin;
 use listener::{Arrival, Connection, Inbound, Listener};
 use protocol::{Act, BadLine, Control, Goal, Hello, State, ToBody, VERSION, Welcome, Work, shortened};
 use size::StatedSize;
+use wind_down::WindDown;
 
 /// The default of `robot.silence`, in seconds.
 const SILENCE: f64 = 1.0;
@@ -69,6 +71,8 @@ pub struct Socket {
     /// How far the body may be from the next line, in metres.
     leeway: Option<f64>,
     commands: Commands,
+    /// That of the open command.
+    wind_down: Option<WindDown>,
     /// What this step of the robot's loop allows.
     permit: Option<Permit>,
     /// The resources of the next drive.
@@ -156,6 +160,7 @@ impl Socket {
             is_judged: false,
             leeway: None,
             commands: Commands::new(robot.battery().is_some()),
+            wind_down: None,
             permit: None,
             grant: None,
             epoch: 0,
@@ -360,6 +365,7 @@ impl Socket {
     }
 
     fn go_on(&mut self, now: Instant) {
+        self.wind_down.take_if(|_| self.commands.halted().is_none());
         let permit = match self.commands.current() {
             // A body on its charger stands still, and should not run flat there while the fleet is away.
             Some(Act::Charge { .. }) => self.permit_for(Duration::MAX),
@@ -381,12 +387,19 @@ impl Socket {
 
     /// Why the body cannot be commanded.
     fn link_fault(&self) -> Option<String> {
-        let is_late = |halted: Instant| halted.elapsed() > self.stopping + self.silence;
+        let wind_down = self.wind_down.as_ref();
+        let is_late = |halted: Instant| {
+            let since = wind_down.and_then(|it| it.seen).unwrap_or(halted);
+            since.elapsed() > self.stopping + self.silence
+        };
         Some(match &self.link {
             None => format!("no body is connected to {}", self.listener.path().display()),
             Some(_) if self.state().is_none() => "the body sends no state lines".to_owned(),
             Some(_) if self.commands.halted().is_some_and(is_late) => {
-                "the body has not answered a halt".to_owned()
+                match wind_down.is_some_and(WindDown::is_used_up) {
+                    true => "the body has not wound its work down in time".to_owned(),
+                    false => "the body has not answered a halt".to_owned(),
+                }
             }
             Some(_) => return None,
         })
@@ -525,6 +538,10 @@ impl Body for Socket {
             self.disconnect();
         }
         self.go_on(now);
+        let state = self.link.as_ref().and_then(|link| link.state.as_ref());
+        if let (Some(wind_down), Some(state), Some(_)) = (&mut self.wind_down, state, self.permit) {
+            wind_down.note(state, now);
+        }
         match self.commands.doing() {
             Doing::Finished if !self.is_judged => {
                 super::miss(&self.read_state()).map_or(Doing::Finished, Doing::Failed)
@@ -550,8 +567,12 @@ impl Body for Socket {
     }
 
     fn notice(&mut self, notice: &Notice) {
-        if let Notice::Started { epoch, .. } = notice {
-            self.epoch = epoch.count;
+        match notice {
+            Notice::Started { epoch, .. } => self.epoch = epoch.count,
+            Notice::WindDown(time) => {
+                self.wind_down = Some(WindDown::new(Instant::now() + *time, self.state()))
+            }
+            _ => {}
         }
     }
 

@@ -105,6 +105,8 @@ pub(super) struct State {
     fallen: Option<bool>,
     /// Whether a person steers the body.
     manual: Option<bool>,
+    /// Whether the body stands after a halt, and still brings its work to a safe end, as by stowing its arm.
+    pub(super) winding_down: Option<bool>,
     /// The level of the battery.
     #[schemars(range(min = 0, max = 1))]
     pub(super) battery: Option<f64>,

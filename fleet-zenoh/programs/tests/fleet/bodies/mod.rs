@@ -7,6 +7,7 @@ mod faults;
 mod protocol;
 pub(crate) mod vehicle;
 mod walker;
+mod wind_down;
 
 use std::path::{Path, PathBuf};
 use std::process::Command;

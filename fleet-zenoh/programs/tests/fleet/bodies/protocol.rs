@@ -18,7 +18,7 @@ const PATIENT: &str = "robot.capacity = [10]\nrobot.silence = 60.0\n";
 pub(super) struct Played {
     stream: UnixStream,
     lines: Receiver<Value>,
-    state: Value,
+    pub(super) state: Value,
     /// When each state line was sent.
     sent: Vec<Instant>,
     /// All lines from `robot`.
@@ -26,7 +26,7 @@ pub(super) struct Played {
 }
 
 impl Played {
-    fn connect(socket: &SocketPath, stops_itself: bool) -> Self {
+    pub(super) fn connect(socket: &SocketPath, stops_itself: bool) -> Self {
         Self::greet(socket, &json!({"hello": 1, "stops_itself": stops_itself}))
     }
 
@@ -60,7 +60,7 @@ impl Played {
         self.stream.shutdown(std::net::Shutdown::Both).unwrap();
     }
 
-    fn tell(&mut self) {
+    pub(super) fn tell(&mut self) {
         self.state["seq"] = self.sent.len().into();
         self.sent.push(Instant::now());
         self.send(&self.state.to_string());
@@ -106,7 +106,7 @@ impl Played {
     }
 
     #[track_caller]
-    fn does(&mut self, word: &str) -> Value {
+    pub(super) fn does(&mut self, word: &str) -> Value {
         let command = self.gets(word);
         self.answer(&command, "done");
         command
