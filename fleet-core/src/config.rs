@@ -210,7 +210,8 @@ pub struct Limits {
     /// For robots that choose their tasks themselves: the most tasks that a robot bids for at a time. Default: 10.
     pub bundle: usize,
     /// For robots that choose their tasks themselves: how many of its next tasks a robot claims after
-    /// [`Config::settle`]. Default: 2. It claims later tasks after [`Config::commit`].
+    /// [`Config::settle`]. Default: 2. It claims later tasks after [`Config::commit`], unless a
+    /// coordinator advises them.
     pub ahead: usize,
     /// Under [`Strategy::Hybrid`]: the most robots in one cell. Default: 16.
     pub cell: usize,

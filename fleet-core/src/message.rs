@@ -358,8 +358,8 @@ pub enum Message {
     Advice {
         /// The tasks that the robot should do, in this order; at most [`Limits::plan`](crate::Limits::plan).
         tasks: Vec<TaskId>,
-        /// Whether some robot has nothing to do, now and by the plan. Then the receiver does not wait long for a better
-        /// plan.
+        /// Whether some robot has nothing to do, now and by the plan. Only robots of earlier builds read it: they
+        /// then claim more of their advice at once.
         idle: bool,
     },
     /// A process says which node it is, or wants to be, and which settings it has.

@@ -72,7 +72,7 @@ pub(crate) struct HoldupNews {
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 pub(crate) struct CutOffChargers(pub(crate) SortedSet<Place>);
 
-/// What a task counts as, because a more urgent one waits for it.
+/// What a task counts as, because a more urgent one waits for it, or because the plan lets it pass an older one.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 pub(crate) struct Inherited {
     pub(crate) standing: Standing,

@@ -1,4 +1,5 @@
-//! Draws up each robot's [`Briefing`], while the floor holds robots up or keeps them from tasks, or tasks inherit urgency.
+//! Draws up each robot's [`Briefing`], while the floor holds robots up or keeps them from tasks, or tasks are more urgent than
+//! robots would work out: because others wait for them, or because the plan counts them as peers of older ones.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -84,6 +85,14 @@ impl Briefings {
         self.due = Some(self.due.map_or(soon, |due| due.min(soon)));
     }
 
+    /// There is a new plan. Briefings go to all robots, and plans are too many to hurry them for each one.
+    pub(super) fn see_plan(&mut self, horizon: &Horizon, facts: &Facts, cx: &Context<'_>) {
+        let mut advised = horizon.plan().commitments().flat_map(|(_, tasks)| tasks);
+        if self.due.is_none() && advised.any(|task| horizon.raised(*task, facts, cx).is_some()) {
+            self.send_soon(cx);
+        }
+    }
+
     pub(super) fn next_timeout(&self) -> Option<Time> {
         self.due.into_iter().chain(self.early).min()
     }
@@ -111,6 +120,11 @@ impl Briefings {
             };
             Some((*task, inherited))
         };
+        let raised = |task: &TaskId| {
+            let standing = horizon.raised(*task, facts, cx)?;
+            let priority = facts.counted_as(facts.record(*task)?).task.priority();
+            Some((*task, Inherited { standing, priority }))
+        };
         // A coordinator that sells a task sends the standing with it.
         let ready = facts.inheritance.ready();
         let open = ready
@@ -128,7 +142,12 @@ impl Briefings {
                 .filter_map(|task| Some(&*facts.record(*task)?.task));
             let mut briefing = facts.floor.briefing(robot, holds, most);
             let own = member.holds.iter().filter_map(inherited);
-            briefing.inherited = own.chain(open.iter().copied()).take(most).collect();
+            let advised = horizon.plan().committed(robot).iter().filter_map(raised);
+            briefing.inherited = own
+                .chain(advised)
+                .chain(open.iter().copied())
+                .take(most)
+                .collect();
             let lacks_ways = !holdups.ways.stops.is_empty() && !before.contains_key(&robot);
             briefing.holdups = HoldupNews {
                 queues: holdups.queues.clone(),

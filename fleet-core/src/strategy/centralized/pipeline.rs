@@ -92,6 +92,7 @@ impl Coordinator {
         let facts = &self.facts;
         if is_revised {
             self.delivery.begin(self.horizon.plan(), facts, &self.market, cx);
+            self.briefings.see_plan(&self.horizon, facts, cx);
             self.shortlists.note_change();
         }
         let dispatch = self.delivery.step(&self.horizon, facts, &self.market, cx);

@@ -6,7 +6,6 @@ use super::Distributed;
 use crate::context::Context;
 use crate::ids::{NodeId, TaskId};
 use crate::message::{Compare, Message};
-use crate::task::Task;
 use crate::time::Time;
 use crate::transport::Class;
 
@@ -16,7 +15,6 @@ pub(super) struct Advice {
     /// Who gave it, and when it was heard.
     from: Option<(NodeId, Time)>,
     tasks: Vec<TaskId>,
-    idle: bool,
     /// Until then some may come, if there was none yet.
     expected: Option<Time>,
 }
@@ -40,11 +38,6 @@ impl Advice {
         self.from.map(|_| &self.tasks[..])
     }
 
-    /// Whether another robot has nothing to do, though tasks are open.
-    pub(super) const fn others_are_idle(&self) -> bool {
-        self.idle
-    }
-
     /// Whether the robot should do `task`.
     pub(super) fn names(&self, task: TaskId) -> bool {
         self.tasks().is_some_and(|tasks| tasks.contains(&task))
@@ -54,13 +47,7 @@ impl Advice {
 impl Distributed {
     /// Of two that advise it the one that comes first in the settings is listened to, as long as it is heard: whoever
     /// hears the same ones then follows the same plan.
-    pub(super) fn take_advice(
-        &mut self,
-        from: NodeId,
-        mut tasks: Vec<TaskId>,
-        idle: bool,
-        cx: &mut Context<'_>,
-    ) {
+    pub(super) fn take_advice(&mut self, from: NodeId, mut tasks: Vec<TaskId>, cx: &mut Context<'_>) {
         let better = |(adviser, _): (NodeId, Time)| cx.config.ranks_before(adviser, from);
         if self.cells.is_none() || self.advice.from.is_some_and(better) {
             return;
@@ -77,10 +64,6 @@ impl Distributed {
         }
         self.advice.expected = None;
         let first = self.advice.from.replace((from, cx.now.time)).is_none();
-        if core::mem::replace(&mut self.advice.idle, idle) != idle {
-            self.look_at_advised();
-            self.agenda.stir(cx);
-        }
         if first || tasks != self.advice.tasks {
             let before = core::mem::replace(&mut self.advice.tasks, tasks);
             self.agenda.look_at(before);
@@ -90,29 +73,6 @@ impl Distributed {
             }
             self.agenda.stir(cx);
         }
-    }
-
-    /// Whether the robot is to bid for a task as it is advised to: for the first that it may claim and does not, so that it goes
-    /// by the order that was planned; for any where others have nothing to do, lest they wait for it; and for what is of a
-    /// team, which others wait for.
-    pub(super) fn is_advised_next(&self, task: &Task, now: Time) -> bool {
-        // What another robot has yet, or will not give back, keeps this one from nothing.
-        let owned = |task| {
-            self.board
-                .get(task)
-                .is_some_and(|post| post.owner().is_some() && !post.is_open())
-        };
-        let free = |task: &&TaskId| {
-            !self.bidding.claims(**task) && !self.bidding.rests(**task, now) && !owned(**task)
-        };
-        let tasks = self.advice.tasks().unwrap_or_default();
-        let any = self.advice.others_are_idle() || !task.team().is_empty();
-        tasks.iter().find(free) == Some(&task.id()) || (any && self.advice.names(task.id()))
-    }
-
-    /// What is next of it may be another.
-    pub(super) fn look_at_advised(&mut self) {
-        self.agenda.look_at(self.advice.tasks.iter().copied());
     }
 
     /// Advice of a coordinator that is not heard any more is worth nothing, once another one would have been heard.

@@ -121,7 +121,6 @@ impl Distributed {
         if !before.keys().copied().eq(claimed.clone()) {
             self.consensus.claim(claimed.collect());
             self.window.see_plan(true);
-            self.look_at_advised();
             self.agenda.stir(cx);
         }
     }
@@ -158,7 +157,6 @@ impl Distributed {
     /// and not when a rival does.
     pub(super) fn back_off(&mut self, task: TaskId, owned: bool, cx: &Context<'_>) {
         let now = cx.now.time;
-        self.look_at_advised();
         if self.board.is_bound(task) {
             return self.back_off_team(task, owned, cx);
         }
@@ -324,12 +322,11 @@ impl Distributed {
         self.consensus.bind(task, self.board.is_bound(task));
     }
 
-    /// Claims choices that have stood long enough: the next tasks of the plan, and what has been open for long.
+    /// Claims choices that have stood long enough: the next tasks of the plan, the advice, and what has been open for long.
     fn claim_what_is_settled(&mut self, robot: &mut dyn Robot, cx: &mut Context<'_>) {
         let (now, commit) = (cx.now.time, cx.config.commit);
         let next = self.consensus.plan().into_iter().flat_map(Schedule::keys);
         let next: Vec<u32> = next.take(cx.config.limits.ahead).collect();
-        let advised = self.advice.tasks().is_some();
         // Each was chosen on top of those before it.
         let choices: Vec<Choice> = self.consensus.choices().collect();
         self.see_teams(&choices, cx);
@@ -342,9 +339,8 @@ impl Distributed {
                 // It may have won only because the bundles of better robots are full. Until it claims, they can outbid it.
                 _ if next.first() != Some(&choice.key) && self.is_marked_up(choice.task, robot) => continue,
                 true => (true, settled),
-                // A coordinator may yet think of something better, but not for long while others stand about.
-                false if advised && !self.advice.others_are_idle() => continue,
-                false if advised => (true, settled.max(opened + commit * STRAY)),
+                // The robot orders what it holds by itself, and finds the planned order only if it holds all of its advice.
+                false if self.advice.names(choice.task) => (true, settled),
                 false => (true, settled.max(patient)),
             };
             if due > now {

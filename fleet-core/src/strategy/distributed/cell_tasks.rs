@@ -147,7 +147,7 @@ impl Distributed {
         passes
     }
 
-    /// Whether this robot may bid for a task: if it is what it is advised to do next, or if there is no advice, nor a
+    /// Whether this robot may bid for a task: if it is advised to do it, or if there is no advice, nor a
     /// coordinator that may still think of some, and it is left to its cell.
     /// A robot that has nothing else to do takes what has been open for very long.
     pub(super) fn is_left_to_it(&self, task: &Task, cx: &mut Context<'_>) -> bool {
@@ -159,7 +159,7 @@ impl Distributed {
             return true;
         }
         match (self.advice.tasks(), cells.leader()) {
-            (Some(_), _) => self.is_advised_next(task, cx.now.time),
+            (Some(advised), _) => advised.contains(&task.id()),
             (None, _) if self.advice.may_come() => false,
             (None, Some(leader)) => {
                 let (id, place) = self.board.stand_in(task);

@@ -32,8 +32,8 @@ impl Peers {
         self.in_use
             .retain(|_, latest| cx.now.time < *latest + cx.config.keep);
         self.leaders.clear();
-        // Robots that choose for themselves work out the urgency themselves, and order their tasks by that.
-        if !facts.sells() {
+        // Robots order their tasks by urgency, and only the leader can tell them of another one than they work out.
+        if !facts.leading {
             return;
         }
         let held = work.held.keys().filter_map(|task| facts.record(*task));

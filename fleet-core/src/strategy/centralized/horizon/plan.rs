@@ -120,6 +120,13 @@ impl Plan {
             .map(|(robot, route)| (*robot, &route.tasks[..route.committed]))
     }
 
+    /// What one robot is to have now, in order.
+    pub(crate) fn committed(&self, robot: RobotId) -> &[TaskId] {
+        self.routes
+            .get(&robot)
+            .map_or(&[], |route| &route.tasks[..route.committed])
+    }
+
     /// The tasks that are sold by bids, whatever the routes say.
     pub(crate) fn auctioned(&self) -> &[TaskId] {
         &self.auctioned
