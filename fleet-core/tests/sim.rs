@@ -9,6 +9,7 @@ mod determinism;
 mod hardware;
 mod large;
 pub(crate) mod one_frame;
+mod plans;
 mod regressions;
 mod script;
 mod single_loss;

@@ -43,6 +43,8 @@ const PRIORITIES: [(Priority, usize); 4] = [
 ];
 /// Robots take turns at having these. One task in five needs each.
 const ABILITIES: [&str; 2] = ["lift", "cool"];
+/// With teams, robots take turns at being of this many kinds. A team needs up to four of them.
+const KINDS: usize = 5;
 /// It lasts for about 40 minutes of work, so that most robots have to charge.
 const BATTERY: BatterySpec = BatterySpec {
     capacity: 5e5,
@@ -68,6 +70,9 @@ pub(super) fn scenario(row: &Row, seed: u64) -> Scenario {
     for (stops, number) in stops.into_iter().zip(1..) {
         tasks.push(draw.task(number, stops, at));
         at -= gap * libm::log(1.0 - draw.random.random::<f64>());
+    }
+    if row.has(Extra::Teams) {
+        draw.form_teams(&mut tasks);
     }
     Scenario {
         name: row.name.to_owned(),
@@ -161,6 +166,9 @@ impl<'a> Draw<'a> {
         if self.row.has(Extra::Abilities) {
             spec.abilities.extend(ability((number - 1) % 3));
         }
+        if self.row.has(Extra::Teams) {
+            spec.abilities.extend(kind((number - 1) % KINDS));
+        }
         NamedRobot {
             name: format!("robot-{number}"),
             robot: Robot::new(spec).expect("all values are in their ranges"),
@@ -231,6 +239,33 @@ impl<'a> Draw<'a> {
             name: format!("task-{number}"),
         }
     }
+
+    /// Makes teams of tasks that follow each other. Each works at the stop of its first task.
+    fn form_teams(&mut self, mut rest: &mut [TimedTask]) {
+        while !rest.is_empty() {
+            let mut kinds: Vec<usize> = (0..KINDS.min(self.row.robots)).collect();
+            let size = self
+                .random
+                .random_range(1..KINDS)
+                .min(kinds.len())
+                .min(rest.len());
+            let (team, others) = rest.split_at_mut(size);
+            let stop = team[0].task.stops()[0].lasting(Duration::from_secs(self.random.random_range(5..=50)));
+            let ids: Vec<TaskId> = team.iter().map(|timed| timed.task.id()).collect();
+            for (timed, id) in team.iter_mut().zip(&ids) {
+                let mut spec = TaskSpec::new(*id, vec![stop]);
+                spec.team = ids.iter().copied().filter(|other| other != id).collect();
+                spec.needs
+                    .extend(kind(kinds.swap_remove(self.random.random_range(0..kinds.len()))));
+                timed.task = Task::new(spec).expect("all values are in their ranges");
+            }
+            rest = others;
+        }
+    }
+}
+
+fn kind(number: usize) -> Option<Ability> {
+    Ability::new(&format!("kind-{number}")).ok()
 }
 
 fn ability(kind: usize) -> Option<Ability> {

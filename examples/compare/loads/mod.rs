@@ -14,6 +14,7 @@ mod results;
 mod rows;
 mod simulated;
 mod study;
+mod teams;
 mod toml;
 mod work;
 

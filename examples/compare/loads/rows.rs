@@ -1,7 +1,7 @@
 //! The loads that come with the program.
 
 use Arrivals::{Stream, Wave};
-use Extra::{Abilities, Batteries, Deadlines, DueTimes, Overruns, Priorities, Visits, Warehouse};
+use Extra::{Abilities, Batteries, Deadlines, DueTimes, Overruns, Priorities, Teams, Visits, Warehouse};
 use Places::{Clustered, Even, Stations};
 
 /// When tasks come.
@@ -33,6 +33,7 @@ pub(super) enum Extra {
     Batteries,
     Abilities,
     Overruns,
+    Teams,
 }
 
 /// One kind of load, and its size.
@@ -65,7 +66,7 @@ const fn row(
 
 pub(super) const WAVE: Row = row("wave", (30, 50), Wave, Even, &[]);
 
-pub(super) const ROWS: [Row; 23] = [
+pub(super) const ROWS: [Row; 24] = [
     row("calm", (10, 12), Stream(0.4), Even, &[]),
     row("busy", (10, 20), Stream(0.7), Even, &[]),
     row("overload", (10, 20), Stream(1.3), Even, &[Priorities]),
@@ -87,6 +88,7 @@ pub(super) const ROWS: [Row; 23] = [
     row("wave-deadlines", (6, 35), Wave, Even, &[Deadlines]),
     row("wave-batteries", (6, 50), Wave, Even, &[Batteries]),
     row("wave-abilities", (6, 35), Wave, Even, &[Abilities]),
+    row("teams", (15, 4), Wave, Even, &[Visits, Teams]),
     WAVE,
     row("wave-500", (3, 500), Wave, Even, &[]),
 ];
@@ -115,6 +117,7 @@ impl Row {
             Batteries => "batteries",
             Abilities => "mixed abilities",
             Overruns => "work that overruns, a robot that cannot move, critical orders with due times",
+            Teams => "5 to 50 s each, by teams of 1 to 4 out of 5 kinds of robots",
         });
         let words: Vec<&str> = [arrivals.as_str(), places].into_iter().chain(extras).collect();
         words.join(", ")

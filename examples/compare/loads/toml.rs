@@ -72,6 +72,13 @@ fn task(TimedTask { at, task, name }: &TimedTask) -> String {
     if task.has_load() {
         text += &format!("load = {:?}\n", first.load.amounts());
     }
+    if !task.team().is_empty() {
+        let names = task
+            .team()
+            .iter()
+            .map(|id| format!("task-{}", id.uuid().as_u128()));
+        text += &format!("team = {:?}\n", names.collect::<Vec<_>>());
+    }
     for (key, time) in [("due", task.due()), ("deadline", task.deadline())] {
         text.extend(time.map(|time| format!("{key} = {:?}\n", time.as_secs_f64())));
     }

@@ -10,8 +10,8 @@ use super::bound::Bound;
 use super::figures::Figures;
 use super::overruns::Overruns;
 use super::problem::Problem;
-use super::simulated;
 use super::study::Study;
+use super::{simulated, teams};
 
 /// One thing to run. Loads, objectives and strategies go by their numbers in the study.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -99,7 +99,10 @@ fn run_piece(study: &Study, piece: Piece, stop: &AtomicBool) -> Result<Option<Do
     }
     let rules = study.rules(&scenario);
     let [nearest, assignment] = [Dispatcher::Nearest, Dispatcher::Assignment].map(|dispatcher| {
-        let record = baseline::run(&mut problem, dispatcher, rules, stop)?;
+        let record = match problem.orders.iter().any(|order| !order.task.team().is_empty()) {
+            true => teams::run(&mut problem, rules.delay),
+            false => baseline::run(&mut problem, dispatcher, rules, stop)?,
+        };
         Some(Figures::new(&problem, &record))
     });
     Ok(nearest.zip(assignment).map(|(nearest, assignment)| {

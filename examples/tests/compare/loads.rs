@@ -34,7 +34,7 @@ fn number(value: &Value) -> f64 {
 fn every_load_is_done_and_nobody_beats_the_bound() {
     let arguments = format!("--loads {SMALL} --objectives minisum --strategies auction-based --details");
     let (ended, rows) = loads(&folder("every-load"), &arguments);
-    assert_eq!(rows.len(), 23);
+    assert_eq!(rows.len(), 24);
     assert!(ended.out.contains("critical wait s"), "{}", ended.out);
     for row in rows
         .iter()
@@ -49,6 +49,24 @@ fn every_load_is_done_and_nobody_beats_the_bound() {
                 );
             }
         }
+    }
+}
+
+#[test]
+fn teams_end_sooner_and_cost_less_than_by_the_rule() {
+    let arguments =
+        "--loads teams --tasks-per-robot 3 --seeds 2 --objectives balanced --strategies auction-based,hybrid";
+    let (_, rows) = loads(&folder("teams"), arguments);
+    let ends = |cell: &Value| [0, 1].map(|seed| number(&cell["runs"][seed]["last_end"]));
+    let by_rule = ends(&rows[0]["nearest"]);
+    for cell in rows[0]["strategies"].as_array().expect("strategies") {
+        assert!(number(&cell["ratio"]["mean"]) < 1.0, "{cell}");
+        assert_eq!(number(&cell["more_done"]["mean"]), 0.0, "{cell}");
+        let is_sooner = ends(cell)
+            .into_iter()
+            .zip(by_rule)
+            .all(|(ours, theirs)| ours < theirs);
+        assert!(is_sooner, "{by_rule:?}: {cell}");
     }
 }
 

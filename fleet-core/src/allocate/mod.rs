@@ -23,7 +23,8 @@ pub(crate) use cluster::Cluster;
 pub use improve::improve;
 pub use problem::{Plan, Problem, Unserved};
 pub(crate) use replan::{
-    Backlog, Effort, Extension, GroupSearch, Planning, RobotInPlan, Routes, Snapshot, TaskInPlan,
+    Backlog, Earlier, Effort, GroupSearch, Planning, RobotInPlan, Routes, Sequence, Sequencing, Snapshot,
+    TaskInPlan,
 };
 pub use replan::{Change, Replanner, Replanning};
 pub use request::{PlanReply, PlanRequest};

@@ -10,6 +10,7 @@ mod passing;
 mod planning;
 mod room;
 mod seats;
+mod sequence;
 mod snapshot;
 mod stations;
 mod team;
@@ -21,10 +22,10 @@ use core::time::Duration;
 use ordered_float::OrderedFloat;
 
 pub(crate) use self::backlog::Backlog;
-pub(crate) use self::extend::Extension;
 pub(crate) use self::groups::{Effort, GroupSearch};
 pub(crate) use self::planning::Planning;
 use self::seats::unable;
+pub(crate) use self::sequence::{Earlier, Sequence, Sequencing};
 pub(crate) use self::snapshot::{RobotInPlan, Routes, Snapshot, TaskInPlan};
 use super::search::Budget;
 use crate::bid::Decline;
@@ -35,7 +36,7 @@ use crate::objective::Objective;
 use crate::robot::Robot;
 use crate::schedule::{Job, Schedule, Start};
 use crate::sorted::{SortedMap, SortedSet};
-use crate::standing::Standing;
+use crate::standing::{Standing, Urgency};
 use crate::task::Task;
 use crate::time::UtcTime;
 use crate::travel::Travel;
@@ -150,6 +151,8 @@ struct Seat {
     waits: bool,
     /// How many tasks that have not begun its schedule may have.
     room: usize,
+    /// A team of this urgency counts on the robot, which therefore gets only more urgent tasks.
+    kept_for: Option<Urgency>,
 }
 
 /// A task that is to be planned, or is.
@@ -163,6 +166,8 @@ struct KnownTask {
     bound: bool,
     /// Whether its robot knows that it has it: then it costs something to give it to another one.
     settled: bool,
+    /// That robot, in the plan of a coordinator.
+    holder: Option<RobotId>,
     /// What that costs beyond `stay`, because its robot is on the way to it.
     turning: OrderedFloat<f64>,
     /// Robots that failed at it: others are to have it.
@@ -205,6 +210,7 @@ impl Replanner {
             changed: true,
             waits: false,
             room: usize::MAX,
+            kept_for: None,
         });
         Ok(())
     }
@@ -318,6 +324,7 @@ impl Replanner {
             after,
             bound,
             settled: true,
+            holder: None,
             turning: OrderedFloat(0.0),
             barred: SortedSet::new(),
         };

@@ -188,6 +188,7 @@ mod tests {
             room: 2,
             docks: Vec::new(),
             slowness: None,
+            kept_for: None,
         };
         let task = Task::new(TaskSpec::new(TaskId::from_u128(1), vec![Stop::at(stop)])).unwrap();
         let one = TaskInPlan {

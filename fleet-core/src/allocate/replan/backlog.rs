@@ -25,9 +25,20 @@ const STALE: f64 = 0.25;
 pub(super) struct Class {
     /// What may begin now comes before all that is released later.
     release: Reverse<Option<UtcTime>>,
-    urgency: Urgency,
+    pub(super) urgency: Urgency,
     /// The task would be late behind a full route.
     is_pressing: bool,
+}
+
+impl Class {
+    /// Returns the class of a team that has tasks of both.
+    pub(super) fn with(self, other: Class) -> Class {
+        Class {
+            release: self.release.min(other.release),
+            urgency: self.urgency.max(other.urgency),
+            is_pressing: self.is_pressing || other.is_pressing,
+        }
+    }
 }
 
 #[derive(Clone)]
@@ -130,6 +141,12 @@ impl Backlog {
     /// Whether full routes have no room for all tasks, if robots hold this many further ones.
     pub(crate) fn exceeds_routes(&self, held: usize) -> bool {
         (self.entries.len() + held) as f64 > self.robots * self.full as f64
+    }
+
+    /// Returns the urgency of the first team that waits.
+    pub(crate) fn urgency_of_teams(&self) -> Option<Urgency> {
+        let first = self.entries.iter().find(|entry| entry.one.bound);
+        first.map(|entry| entry.class.urgency)
     }
 
     /// Robots keep apart, and to change places at a station takes this `way`.

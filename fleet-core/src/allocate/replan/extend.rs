@@ -264,6 +264,7 @@ impl Extending {
         let has_room =
             filling.is_full && filling.lacks_charge.is_none() && seat.schedule.not_begun() < seat.room;
         if has_room
+            && seat.kept_for < Some(entry.class.urgency)
             && !class.candidates.is_taken(task)
             && entry.held_up + self.stations.overbooked(&entry.one.task, filling.free()) == 0.0
         {
@@ -305,7 +306,7 @@ impl Replanner {
     /// Lets a task wait in the plan if its auction or its search might place it. Any other would only take the room of
     /// less urgent tasks.
     pub(super) fn admit<T: Travel + ?Sized>(&mut self, one: &TaskInPlan, travel: &mut T) {
-        if one.bound || self.seats.iter().any(|seat| is_able(&seat.robot, one)) {
+        if self.seats.iter().any(|seat| is_able(&seat.robot, one)) {
             self.add(one, travel);
         }
     }
@@ -351,8 +352,9 @@ impl Replanner {
         filling.prefix = Some((tasks, end));
         // A robot whose charge is used up by its route takes more after it has charged.
         let is_closed = tasks >= backlog.full.min(seat.room) || (tasks > 0 && filling.lacks_charge.is_some());
-        filling.is_full = is_closed && tasks > 0;
-        !is_closed && filling.declined.len() < DECLINES
+        let is_kept = seat.kept_for >= Some(class.urgency);
+        filling.is_full = is_kept || (is_closed && tasks > 0);
+        !is_closed && !is_kept && filling.declined.len() < DECLINES
     }
 
     /// Puts a task into a route where it costs least, which is mostly the end. Returns `false` if the schedule declines.

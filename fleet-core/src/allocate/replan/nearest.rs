@@ -193,7 +193,7 @@ impl Candidates {
     }
 }
 
-/// Whether a robot can do a task alone, whatever else it does. Teams get their robots in the auction, all at once.
+/// Whether a robot can do a task alone, whatever else it does. Teams get their robots in a sequence of their own.
 /// A plan does not know what robots carry, so it leaves a task that unloads more than it loads to their bids.
 pub(super) fn is_able(robot: &Robot, one: &TaskInPlan) -> bool {
     let mut loads = one.task.stops().iter().scan(Load::ZERO, |load, stop| {

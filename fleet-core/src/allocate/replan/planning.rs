@@ -3,6 +3,7 @@
 //! It owns all that it reads, so it can pause between two steps, and go on in a later call, on another thread or on a
 //! scheduler. Its result does not depend on where it has paused.
 
+use alloc::boxed::Box;
 use alloc::collections::VecDeque;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -12,6 +13,7 @@ use core::hash::{Hash, Hasher};
 use super::backlog::Backlog;
 use super::extend::{Extending, Extension};
 use super::groups::{Effort, GroupSearch};
+use super::sequence::{Sequence, Sequencing};
 use super::snapshot::{Building, Snapshot};
 use super::{Change, PLACING, Replanner};
 use crate::allocate::search::Rounds;
@@ -30,6 +32,7 @@ const HOMELESS_PAIRS: usize = 25_000;
 #[derive(Clone)]
 pub(crate) struct Planning {
     pub(crate) plan: Replanner,
+    pub(crate) sequence: Sequence,
     /// What the routes were first filled with, and whether more tasks were homeless than that names.
     pub(crate) extension: Extension,
     pub(crate) has_more_homeless: bool,
@@ -48,6 +51,7 @@ pub(crate) struct Planning {
 
 #[derive(Clone)]
 enum Stage {
+    Teams(Box<Sequencing>),
     Build(Building),
     /// Measures what holds up the task of the backlog with this index, and the later ones.
     MindTraffic(usize),
@@ -75,6 +79,7 @@ impl Planning {
         stages.push_back(Stage::Auction);
         Planning {
             plan,
+            sequence: Sequence::default(),
             extension: Extension::default(),
             has_more_homeless: false,
             changes: Vec::new(),
@@ -86,6 +91,11 @@ impl Planning {
 
             steps: 0,
         }
+    }
+
+    /// Before all else it plans the teams.
+    pub(crate) fn begin_with(&mut self, teams: Sequencing) {
+        self.stages.push_front(Stage::Teams(Box::new(teams)));
     }
 
     /// Afterwards it searches the group around the robot `middle`.
@@ -106,6 +116,22 @@ impl Planning {
     /// Returns whether that was the last step of `stage`.
     fn step(&mut self, stage: &mut Stage, travel: &mut HeldUp<'_>) -> bool {
         match stage {
+            Stage::Teams(sequencing) => {
+                let Some((sequence, tasks)) = sequencing.step(travel) else {
+                    return false;
+                };
+                if let Some(Stage::Build(building)) = self.stages.front_mut() {
+                    building.leave_out(&tasks, &sequence.kept);
+                }
+                if let Some(backlog) = self.backlog.as_mut().map(Arc::make_mut) {
+                    travel.charge(PLACING / 10 * backlog.entries.len() as u32);
+                    backlog
+                        .entries
+                        .retain(|entry| !tasks.contains(&entry.one.task.id()));
+                }
+                self.sequence = sequence;
+                true
+            }
             Stage::Build(building) => building.step(&mut self.plan, travel),
             Stage::MindTraffic(next) => {
                 *next += 1;

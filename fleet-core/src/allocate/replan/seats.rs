@@ -31,5 +31,9 @@ impl Replanner {
 pub(super) fn unable(seat: &Seat, known: &KnownTask) -> Option<Decline> {
     let need = seat.robot.lacks(known.task.needs());
     let failed = || known.barred.contains(&seat.robot.id()).then_some(Decline::Failed);
-    need.cloned().map(Decline::Needs).or_else(failed)
+    let is_kept = seat.kept_for >= Some(known.job.urgency()) && known.holder != Some(seat.robot.id());
+    need.cloned()
+        .map(Decline::Needs)
+        .or_else(failed)
+        .or(is_kept.then_some(Decline::Team))
 }

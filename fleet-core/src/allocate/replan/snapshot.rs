@@ -13,9 +13,9 @@ use crate::objective::Objective;
 use crate::place::Place;
 use crate::pricing::OwnPrices;
 use crate::robot::Robot;
-use crate::schedule::Start;
+use crate::schedule::{Schedule, Start};
 use crate::sorted::{SortedMap, SortedSet};
-use crate::standing::Standing;
+use crate::standing::{Standing, Urgency};
 use crate::task::Task;
 use crate::time::UtcTime;
 use crate::travel::{HeldUp, Travel};
@@ -51,6 +51,19 @@ pub(crate) struct RobotInPlan {
     /// The slowness that the robot states, if any. Its speed includes that. A request has it beside the snapshot.
     #[serde(skip)]
     pub(crate) slowness: Option<OrderedFloat<f64>>,
+    /// The urgency of the team that counts on the robot. A scheduler lacks it, as it lacks the chargers.
+    #[serde(skip)]
+    pub(crate) kept_for: Option<Urgency>,
+}
+
+impl RobotInPlan {
+    /// Returns its empty schedule.
+    pub(super) fn schedule(&self, objective: Objective) -> Schedule {
+        let mut schedule = Schedule::new(&self.robot, objective, Start::new(self.free.0, self.free.1));
+        schedule.set_docks(&self.docks);
+        schedule.set_slowness(self.slowness.map_or(1.0, |factor| factor.0));
+        schedule
+    }
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
@@ -104,11 +117,20 @@ impl Building {
         (plan, building)
     }
 
+    /// Leaves all teams, these `tasks` and the `kept` robots to the sequence of teams.
+    pub(super) fn leave_out(&mut self, tasks: &SortedSet<TaskId>, kept: &SortedMap<RobotId, Urgency>) {
+        self.tasks
+            .retain(|one| !one.bound && !tasks.contains(&one.task.id()));
+        for one in &mut self.robots {
+            one.kept_for = kept.get(&one.robot.id()).copied();
+        }
+    }
+
     /// Puts one robot, task or route into the plan. Returns whether nothing was left.
     pub(super) fn step(&mut self, plan: &mut Replanner, travel: &mut HeldUp<'_>) -> bool {
         if let Some(one) = self.robots.pop_front() {
             travel.charge(PLACING);
-            plan.add_robot(one, self.now, travel);
+            plan.add_robot(one, self.now);
         } else if let Some(one) = self.tasks.pop_front() {
             travel.charge(PLACING);
             if plan.add(&one, travel) {
@@ -146,18 +168,13 @@ impl Snapshot {
 }
 
 impl Replanner {
-    fn add_robot<T: Travel + ?Sized>(&mut self, one: RobotInPlan, now: UtcTime, travel: &mut T) {
-        let (id, (place, at)) = (one.robot.id(), one.free);
-        if self.join(one.robot, now).is_err() {
-            return;
-        }
-        self.restart(id, Start::new(place, at), travel);
-        self.set_waiting(id, one.waits_for_team);
-        self.set_room(id, one.room);
-        if let Some(seat) = self.seat(id) {
-            seat.schedule.set_docks(&one.docks);
-            seat.schedule
-                .set_slowness(one.slowness.map_or(1.0, |factor| factor.0));
+    fn add_robot(&mut self, one: RobotInPlan, now: UtcTime) {
+        let (id, schedule) = (one.robot.id(), one.schedule(self.settings.objective));
+        if self.join(one.robot, now).is_ok()
+            && let Some(seat) = self.seat(id)
+        {
+            (seat.schedule, seat.waits) = (schedule, one.waits_for_team);
+            (seat.room, seat.kept_for) = (one.room, one.kept_for);
         }
     }
 
@@ -174,6 +191,7 @@ impl Replanner {
             // A coordinator plans a task only after its predecessors are done.
             known.after.clear();
             (known.settled, known.barred) = (one.holder.is_some(), one.barred.clone());
+            known.holder = one.holder;
             known.job.prices.clone_from(&one.prices);
         }
         true
@@ -213,10 +231,9 @@ impl Replanner {
         };
         (snapshot.tasks, snapshot.routes) = (self.tasks.values().map(in_plan).collect(), self.routes());
         for one in &mut snapshot.robots {
-            one.room = self
-                .places
-                .get(&one.robot.id())
-                .map_or(one.room, |seat| self.seats[*seat].room);
+            if let Some(seat) = self.places.get(&one.robot.id()).map(|seat| &self.seats[*seat]) {
+                (one.room, one.kept_for) = (seat.room, seat.kept_for);
+            }
         }
         snapshot
     }

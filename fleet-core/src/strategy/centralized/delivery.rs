@@ -134,6 +134,7 @@ impl Delivery {
             // With a price on the makespan a robot bids when it will be done, which the backlog decides too.
             bidders: Bidders::new(
                 plan.booked(cx.config.objective.makespan > 0.0),
+                plan.kept().clone(),
                 plan.is_more_to_come(),
             ),
             ..Dispatch::default()
@@ -152,7 +153,9 @@ impl Delivery {
             };
             let (standing, planned) = (horizon.standing(record, facts, cx), plan.robot_of(task));
             let needs_bids = planned.is_none() || market.needs_bids(task) || facts.is_bound(task);
-            let orders = match needs_bids || has_bidders(facts, cx.config) {
+            // Bids know nothing of the teams that the task was fitted between.
+            let is_fitted = planned.is_some_and(|robot| horizon.is_promised(task, robot, cx));
+            let orders = match needs_bids || (has_bidders(facts, cx.config) && !is_fitted) {
                 true => &mut dispatch.lots,
                 false => &mut dispatch.awards,
             };

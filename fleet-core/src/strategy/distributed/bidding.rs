@@ -2,6 +2,7 @@
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
+use core::time::Duration;
 
 use super::board::Post;
 use crate::context::Context;
@@ -80,6 +81,10 @@ impl Bidding {
 
     pub(super) fn is_stray(&self, task: TaskId) -> bool {
         self.strays.contains(&task)
+    }
+
+    pub(super) fn is_idle_for(&self, span: Duration, now: Time) -> bool {
+        self.idle.is_some_and(|since| since + span <= now)
     }
 
     pub(super) fn claims(&self, task: TaskId) -> bool {

@@ -155,7 +155,7 @@ impl Distributed {
             return false;
         }
         let Some(cells) = &self.cells else { return true };
-        if self.bidding.is_stray(task.id()) {
+        if self.bidding.is_stray(task.id()) && !self.waits_for_its_turn(task.id(), cx) {
             return true;
         }
         match (self.advice.tasks(), cells.leader()) {

@@ -157,7 +157,6 @@ impl Distributed {
                 self.agenda.look_anew(posting.task, &self.board);
             }
         }
-        self.look_at_advised();
         ask_for_content(&self.board, from, &tasks, cx);
         self.agenda.stir(cx);
     }

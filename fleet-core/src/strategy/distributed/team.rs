@@ -3,6 +3,7 @@
 use super::Distributed;
 use crate::allocate::consensus::Choice;
 use crate::context::Context;
+use crate::epoch::Epoch;
 use crate::ids::TaskId;
 use crate::sorted::SortedSet;
 use crate::standing::Urgency;
@@ -29,6 +30,20 @@ impl Distributed {
         let most = urgencies.max()?.value();
         let share = lead.scrambled() as f64 / u64::MAX as f64;
         Some(Urgency::new(most + most.abs().max(1.0) * TRACE * share))
+    }
+
+    /// Whether a task is of a team that the adviser has yet to hand out. A robot that took it would wait for fellows who follow
+    /// their advice. The adviser may also see no way to do the team, so a robot is not patient for ever.
+    pub(super) fn waits_for_its_turn(&self, task: TaskId, cx: &Context<'_>) -> bool {
+        let is_untried = |task: TaskId| {
+            self.board
+                .get(task)
+                .is_none_or(|post| post.epoch() == Epoch::ZERO)
+        };
+        self.advice.tasks().is_some()
+            && self.board.is_bound(task)
+            && self.board.fellows(task).into_iter().chain([task]).all(is_untried)
+            && !self.bidding.is_idle_for(cx.config.team_there, cx.now.time)
     }
 
     /// Takes note of which of the teams among its choices there are robots for.

@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 use super::arrivals::long_trip;
 use super::work::Work;
 use super::{Facts, Horizon};
-use crate::allocate::{Extension, Replanner};
+use crate::allocate::{Planning, Replanner};
 use crate::context::Context;
 use crate::ids::{RobotId, TaskId};
 use crate::membership::Member;
@@ -22,17 +22,21 @@ pub(super) const NEXT: usize = 6;
 const HELD_UP: usize = 2;
 
 impl Horizon {
-    /// Commits the next tasks of each route, whose times are in `timed`. Returns whether a task is put off.
+    /// Commits the next tasks of each route. Returns whether a task is put off.
     pub(super) fn commit(
         &mut self,
-        timed: &Replanner,
-        extension: &Extension,
+        planning: &Planning,
         work: &Work<'_>,
         facts: &Facts,
         cx: &mut Context<'_>,
     ) -> bool {
-        let could_work =
-            |robot| !self.limits.is_paused(robot) && !extension.lacks_charge.contains_key(&robot);
+        let (timed, extension, sequence) = (&planning.plan, &planning.extension, &planning.sequence);
+        self.plan.keep_for_teams(sequence.kept.keys().copied().collect());
+        let could_work = |robot| {
+            !self.limits.is_paused(robot)
+                && !extension.lacks_charge.contains_key(&robot)
+                && !sequence.kept.contains_key(&robot)
+        };
         let can_begin = |task: &TaskId| !facts.is_for_later(*task, cx.now.utc);
         let is_idle =
             |member: &&Member| could_work(member.robot().id()) && self.plan.leaves_idle(member, can_begin);
@@ -41,7 +45,7 @@ impl Horizon {
         let homeless = extension.homeless.iter().map(|one| one.task.id());
         let mut auctioned: Vec<TaskId> = homeless.chain(extension.lacks_charge.values().copied()).collect();
         auctioned.retain(|task| self.plan.robot_of(*task).is_none());
-        // A team is sold as a whole, wherever its tasks are in the routes.
+        // A team is sold as a whole, also if one of its tasks has lost its robot.
         let in_teams = self
             .plan
             .tasks()
@@ -62,6 +66,7 @@ impl Horizon {
         }
         let has_backlog = work.len() > self.plan.tasks().count();
         self.plan.close(auctioned, !idle.is_empty(), has_backlog);
+        let due: SortedSet<&TaskId> = sequence.due.iter().map(|(task, ..)| task).collect();
         let mut waits = false;
         for (robot, schedule) in timed.schedules() {
             let (tasks, puts_off) = self.next_tasks((timed, schedule), &idle, work, facts, cx);
@@ -69,7 +74,13 @@ impl Horizon {
                 true => self.of_draft(robot.id(), work, facts, cx),
                 false => tasks,
             };
-            self.plan.commit(robot.id(), tasks.min(most));
+            let has_due = self
+                .plan
+                .route(robot.id())
+                .first()
+                .is_some_and(|task| due.contains(task));
+            self.plan
+                .commit(robot.id(), usize::from(has_due) + tasks.min(most));
             waits |= puts_off;
         }
         waits

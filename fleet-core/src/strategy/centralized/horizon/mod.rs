@@ -16,6 +16,7 @@ mod revise;
 mod scheduler;
 mod search;
 mod start;
+mod teams;
 mod work;
 
 use alloc::boxed::Box;
@@ -30,6 +31,7 @@ pub(super) use plan::Plan;
 use revise::{Rest, Revision};
 
 use search::Search;
+use teams::Teams;
 use work::Work;
 
 use super::facts::Facts;
@@ -65,6 +67,7 @@ pub(super) struct Horizon {
     arrivals: Arrivals,
     limits: Limits,
     search: Search,
+    teams: Teams,
     /// The revision that has begun, and its computation.
     revision: Option<Box<Revision>>,
     revising: Running<Planning>,
@@ -163,6 +166,8 @@ impl Horizon {
         let was_known = self.knows_holder(task, robot);
         match self.plan.robot_of(task) {
             Some(planned) if planned != robot && (has_begun || !was_known) => self.stir(planned, facts, cx),
+            // The robot may now be ready for its next team.
+            _ if has_begun && self.plan.kept().contains(&robot) => self.revise_soon(facts, cx),
             None if !has_begun && !was_known && facts.plans_for_all(cx.now.time) => {
                 self.revise_soon(facts, cx)
             }
@@ -216,6 +221,11 @@ impl Horizon {
         self.held.get(&task) == Some(&robot)
     }
 
+    /// Whether teams count on `robot` to do this task next.
+    pub(super) fn is_promised(&self, task: TaskId, robot: RobotId, cx: &Context<'_>) -> bool {
+        self.teams.is_promised(task, robot, cx.now.utc)
+    }
+
     /// The standing with which a task is planned and sold.
     pub(super) fn standing(&self, record: &TaskRecord, facts: &Facts, cx: &Context<'_>) -> Standing {
         self.peers.standing(record, facts, cx)
@@ -252,6 +262,7 @@ impl Horizon {
         if !facts.plans_for_any(now) || (cx.allocator.is_some() && facts.sells()) {
             (self.plan, self.held, self.revision, self.revising, self.due) = Default::default();
             self.search.stop();
+            self.teams = Teams::default();
             return true;
         }
         if self.revising.is_away() {

@@ -20,8 +20,10 @@ struct Route {
 pub(crate) struct Plan {
     routes: SortedMap<RobotId, Route>,
     robots: SortedMap<TaskId, RobotId>,
-    /// The tasks for which no route has a place, and the tasks of teams.
+    /// The tasks for which no route has a place, and the tasks of teams that are due or lack robots.
     auctioned: Vec<TaskId>,
+    /// The robots that teams count on.
+    kept: SortedSet<RobotId>,
     has_idle_robot: bool,
     /// Whether tasks wait outside the plan.
     has_backlog: bool,
@@ -48,6 +50,15 @@ impl Plan {
 
     pub(super) fn close(&mut self, auctioned: Vec<TaskId>, has_idle_robot: bool, has_backlog: bool) {
         (self.auctioned, self.has_idle_robot, self.has_backlog) = (auctioned, has_idle_robot, has_backlog);
+    }
+
+    pub(super) fn keep_for_teams(&mut self, robots: SortedSet<RobotId>) {
+        self.kept = robots;
+    }
+
+    /// The robots that teams count on.
+    pub(crate) const fn kept(&self) -> &SortedSet<RobotId> {
+        &self.kept
     }
 
     /// Whether a robot has nothing planned or in hand that `can_begin`.

@@ -129,6 +129,7 @@ impl Horizon {
         work.held
             .values()
             .for_each(|robot| *holds.entry(*robot).or_default() += 1);
+        let in_teams: SortedSet<&RobotId> = work.in_teams.values().collect();
         let in_plan = |member: &&Member| {
             let (id, docks) = (
                 member.robot().id(),
@@ -150,7 +151,8 @@ impl Horizon {
                 free,
                 docks,
                 slowness: facts.prices.slowness(id),
-                waits_for_team: work.in_teams.contains(&id),
+                waits_for_team: in_teams.contains(&id),
+                kept_for: None,
                 // What a robot has already it may keep, however few tasks are left.
                 room: room.max(holds.get(&id).copied().unwrap_or(0)),
             }
@@ -168,8 +170,8 @@ impl Horizon {
     ) -> TaskInPlan {
         let task = record.task.id();
         let holder = work.held.get(&task).copied();
-        // A plan that a robot has refused knows less of this task than the bids do.
-        let stays = holder.is_some() && market.needs_bids(task);
+        // A plan that a robot has refused knows less of this task than the bids do. And routes know nothing of teams.
+        let stays = holder.is_some_and(|robot| market.needs_bids(task) || self.is_promised(task, robot, cx));
         TaskInPlan {
             task: record.task.clone(),
             standing: self.peers.standing(record, facts, cx),

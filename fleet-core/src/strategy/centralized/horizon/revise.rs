@@ -73,11 +73,22 @@ impl Horizon {
             held: work.held.clone(),
             missed: Missed::new(),
         };
-        let planning = Planning::new(
+        let is_paused = |robot| self.limits.is_paused(robot);
+        let teams = self.teams.resume(
+            (&snapshot.robots, &backlog),
+            is_paused,
+            &self.peers,
+            (work, facts),
+            cx,
+        );
+        let mut planning = Planning::new(
             snapshot,
             Some(backlog),
             StandIns::of(cx.travel.holdups().cloned()),
         );
+        if let Some(teams) = teams {
+            planning.begin_with(teams);
+        }
         (self.revision, self.revising) = (Some(Box::new(revision)), Running::now(planning, cx.now.time));
     }
 
@@ -123,17 +134,22 @@ impl Horizon {
         let (plan, size) = (&planning.plan, planning.plan.tasks().count());
         cx.travel.charge(LOOK * (6 * size) as u32);
         let mut routes = plan.routes();
+        // With these robots taken, the teams that are left may find others.
+        let has_new_teams = self.teams.take(&planning.sequence, &mut routes, facts, cx);
         // A robot may have been lost while the revision was computed.
         let planned = routes.len();
         routes.retain(|(robot, _)| work.has_robot(*robot));
         let has_lost = routes.len() < planned;
         let (mended, has_unchecked) = self.limits.remove_closed_ways(&mut routes, work, facts, cx);
-        let has_more =
-            (planning.has_more_homeless && facts.sells()) || has_lost || has_unchecked || !mended.is_empty();
+        let has_more = (planning.has_more_homeless && facts.sells())
+            || has_new_teams
+            || has_lost
+            || has_unchecked
+            || !mended.is_empty();
         self.search.stir(mended);
         self.pace = plan.pace().into();
         (self.plan, self.held) = (Plan::of(routes), revision.held);
-        let waits = self.commit(plan, &planning.extension, work, facts, cx);
+        let waits = self.commit(planning, work, facts, cx);
         if let Some(effort) = revision.aside {
             let mut snapshot = plan.update_snapshot(revision.snapshot);
             if effort.is_draft {

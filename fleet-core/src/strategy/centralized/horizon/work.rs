@@ -9,7 +9,7 @@ use crate::ids::{RobotId, TaskId};
 use crate::ledger::{Phase, TaskRecord};
 use crate::membership::Member;
 use crate::regime::Strategy;
-use crate::sorted::{Sort, SortedMap, SortedSet};
+use crate::sorted::{Sort, SortedMap};
 use crate::task::Priority;
 use crate::time::{Time, UtcTime};
 
@@ -23,8 +23,8 @@ pub(super) struct Work<'a> {
     pub(super) held: SortedMap<TaskId, RobotId>,
     /// Tasks that nobody has, those first that were submitted first.
     pub(super) open: Vec<&'a TaskRecord>,
-    /// The robots that have a task of a team that has not begun.
-    pub(super) in_teams: SortedSet<RobotId>,
+    /// Tasks of teams that robots have or are about to have, and have not begun.
+    pub(super) in_teams: SortedMap<TaskId, RobotId>,
     /// The robots that may interrupt their work while a more urgent task waits, each with the priority of that work. The
     /// plan has them free, but gives them only tasks of a higher priority.
     pub(super) interruptible: SortedMap<RobotId, Priority>,
@@ -43,7 +43,7 @@ impl<'a> Work<'a> {
             robots: robots.collect(),
             held: SortedMap::new(),
             open: Vec::new(),
-            in_teams: SortedSet::new(),
+            in_teams: SortedMap::new(),
             interruptible: SortedMap::new(),
         };
         for (task, row) in facts.tasks.iter() {
@@ -59,13 +59,14 @@ impl<'a> Work<'a> {
                 work.open.extend(is_open.then_some(record));
                 continue;
             };
-            work.in_teams.extend(facts.is_bound(task).then_some(robot));
             let has_begun =
                 matches!(record.state.phase, Phase::Running(_)) || record.state.phase.is_terminal();
             let is_there =
                 facts.members.get(robot).is_some_and(Member::is_alive) && facts.services.serves(robot);
             // Others wait for the robots of a team.
-            if for_all && is_there && !has_begun && record.task.team().is_empty() {
+            if !has_begun && !record.task.team().is_empty() {
+                work.in_teams.insert(task, robot);
+            } else if for_all && is_there && !has_begun {
                 work.held.insert(task, robot);
             }
         }

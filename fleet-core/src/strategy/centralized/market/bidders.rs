@@ -22,14 +22,21 @@ const RIVALS: usize = 3;
 pub(crate) struct Bidders {
     /// The robots that will do more than they know of.
     booked: SortedSet<RobotId>,
+    /// The robots that teams count on.
+    kept: SortedSet<RobotId>,
     /// Whether tasks wait that no robot is to have yet, in the plan or outside it.
     is_more_to_come: bool,
 }
 
 impl Bidders {
-    pub(crate) const fn new(booked: SortedSet<RobotId>, is_more_to_come: bool) -> Self {
+    pub(crate) const fn new(
+        booked: SortedSet<RobotId>,
+        kept: SortedSet<RobotId>,
+        is_more_to_come: bool,
+    ) -> Self {
         Bidders {
             booked,
+            kept,
             is_more_to_come,
         }
     }
@@ -48,8 +55,11 @@ impl Bidders {
         // A booked robot would take a task for which its route has no place. And with a price on the makespan it would
         // bid the end of its route, which it does not know.
         let needs_whole_route = !is_team && (planned.is_none() || cx.config.objective.makespan > 0.0);
-        let is_booked =
-            |robot: &RobotId| needs_whole_route && Some(*robot) != planned && self.booked.contains(robot);
+        // A robot that waits for its team looks idle, and would outbid the planned one.
+        let is_kept = |robot: &RobotId| !is_team && planned.is_some() && self.kept.contains(robot);
+        let is_booked = |robot: &RobotId| {
+            Some(*robot) != planned && (is_kept(robot) || (needs_whole_route && self.booked.contains(robot)))
+        };
         let (booked, able): (Vec<_>, Vec<_>) = facts
             .able(task, cx.now.time, cx.config)
             .partition(|(robot, _)| is_booked(robot));

@@ -2,7 +2,7 @@
 
 use alloc::vec::Vec;
 
-use super::lots::price;
+use super::lots::{Bidding, price};
 use super::sales::Sale;
 use super::{Facts, Market};
 use crate::allocate::{Award as Winner, assignment};
@@ -62,7 +62,7 @@ impl Market {
         awards
     }
 
-    /// The cheapest way to give these lots of one team to as many robots.
+    /// Gives these lots of one team to the planned robots if all of them bid, and else to the cheapest ones.
     fn team_award(&self, lots: &[u32], facts: &Facts) -> Verdict {
         let Some(sale) = lots.iter().find_map(|lot| self.lots.get(*lot)) else {
             return Verdict::Waits;
@@ -82,17 +82,34 @@ impl Market {
                 (None, _) => return Verdict::Waits,
             }
         }
-        self.cheapest(lots, &taken)
+        // A bid says what one robot pays, but not how long its fellows wait, nor which team needs it next. The plan knows.
+        let planned = |lot: &Bidding, robot| {
+            self.sales
+                .get(&lot.task)
+                .is_some_and(|sale| sale.planned == Some(robot))
+        };
+        self.cheapest(lots, &taken, &planned)
+            .or_else(|| self.cheapest(lots, &taken, &|_, _| true))
             .map_or(Verdict::Impossible, Verdict::Award)
     }
 
-    fn cheapest(&self, lots: &[u32], taken: &SortedSet<RobotId>) -> Option<TeamAward> {
+    fn cheapest(
+        &self,
+        lots: &[u32],
+        taken: &SortedSet<RobotId>,
+        may_win: &dyn Fn(&Bidding, RobotId) -> bool,
+    ) -> Option<TeamAward> {
         let sales = || lots.iter().filter_map(|lot| self.lots.get(*lot));
         let bidders = sales().flat_map(|sale| sale.answers.keys().copied());
         let robots: SortedSet<RobotId> = bidders.filter(|robot| !taken.contains(robot)).collect();
         let robots: Vec<RobotId> = robots.into_iter().collect();
         let cost = |lot: u32, robot: RobotId| {
-            let (_, answer) = self.lots.get(lot)?.answers.get(&robot)?;
+            let (_, answer) = self
+                .lots
+                .get(lot)
+                .filter(|lot| may_win(lot, robot))?
+                .answers
+                .get(&robot)?;
             price(answer)
         };
         let cells = lots
