@@ -89,6 +89,8 @@ pub struct NamedRobot {
 pub(crate) struct OwnBody {
     /// From empty to full.
     pub(crate) charging_time: Option<Duration>,
+    /// The level above which its battery takes no charge.
+    pub(crate) stops_at: Option<f64>,
     /// How it brakes and turns.
     pub(crate) model: Option<BodyModel>,
     /// What its robot adds to bids. The body is as slow as that says.

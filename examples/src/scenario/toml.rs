@@ -2,6 +2,7 @@
 
 mod autonomy;
 mod bodies;
+mod dead_chargers;
 mod deployment;
 mod document;
 mod faults;

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use super::charger_faults::ChargerFaults;
 use super::happening::Doing;
 use super::physics::{Disc, Knot, Physics};
 use super::route::{along, driven, heading, leg, seconds, timed, under_way};
@@ -40,6 +41,7 @@ pub(super) struct Body {
     battery: Option<Battery>,
     /// Seconds from empty to full.
     charging_time: f64,
+    pub(super) charger_faults: ChargerFaults,
     command: Command,
     /// What observers are told.
     doing: Doing,
@@ -114,6 +116,7 @@ impl Body {
             skill: None,
             battery: robot.battery().copied(),
             charging_time: charging_time.as_secs_f64().max(1.0),
+            charger_faults: ChargerFaults::default(),
             command: Command::Stand,
             doing: Doing::Idle,
             route: Vec::new(),
@@ -321,10 +324,15 @@ impl Body {
         self.safety.is_violated |= self.safety.fails && metres > 0.0 && !self.is_braking();
         self.metres += metres;
         self.time = self.time_after(now, metres);
-        self.settled = now;
+        let since = std::mem::replace(&mut self.settled, now);
         if let Some(battery) = self.battery {
             let level = match self.doing {
-                Doing::Charging => battery.level() + seconds / self.charging_time,
+                Doing::Charging => {
+                    let dead = self.charger_faults.dead_seconds(self.place, since, now);
+                    let left = battery.level_after(battery.energy(0.0, dead));
+                    let charged = left + (seconds - dead) / self.charging_time;
+                    charged.min(self.charger_faults.limit().max(left))
+                }
                 Doing::Broken => battery.level(),
                 _ => battery.level_after(battery.energy(metres, seconds)),
             };
@@ -585,7 +593,11 @@ impl drive::Body for Body {
     /// It charges until it is full, or gets a task.
     fn charge(&mut self, _level: f64) {
         let missing = 1.0 - self.level().unwrap_or(1.0);
-        self.obey(Command::Charge, seconds(missing * self.charging_time));
+        let lasts = match self.charger_faults.spare(self.place) {
+            true => seconds(missing * self.charging_time),
+            false => Duration::MAX,
+        };
+        self.obey(Command::Charge, lasts);
     }
 
     fn halt(&mut self) {

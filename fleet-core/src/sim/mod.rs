@@ -25,6 +25,7 @@ mod body_view;
 mod calm;
 mod case;
 mod channel;
+mod charger_faults;
 mod client;
 mod clock;
 mod cluster;

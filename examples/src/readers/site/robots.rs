@@ -157,6 +157,7 @@ fn body(file: &File, brakes: bool) -> Result<OwnBody, Wrong> {
     let dynamics = brakes.then(|| file.settings.robot.dynamics()).transpose()?;
     Ok(OwnBody {
         charging_time: Some(file.settings.charging_time()?),
+        stops_at: None,
         model: dynamics.map(BodyModel::new),
         prices: file.settings.robot.price_list()?.map(std::sync::Arc::new),
     })

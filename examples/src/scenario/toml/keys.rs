@@ -57,6 +57,8 @@ pub(super) struct File {
     #[serde(default)]
     pub(super) breakdown: Vec<BreakdownKeys>,
     #[serde(default)]
+    pub(super) dead_charger: Vec<super::dead_chargers::DeadChargerKeys>,
+    #[serde(default)]
     pub(super) resources: Vec<super::resources::ResourceKeys>,
     pub(super) traffic: Option<super::traffic::TrafficKeys>,
     pub(super) bodies: Option<super::bodies::BodiesKeys>,
@@ -119,6 +121,7 @@ pub(super) struct BatteryKeys {
     pub(super) per_metre: f64,
     #[serde(default)]
     pub(super) per_second: f64,
+    pub(super) stops_at: Option<f64>,
 }
 
 fn one() -> Span {

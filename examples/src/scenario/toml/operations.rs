@@ -1,17 +1,17 @@
 //! What a run has beside its [`Scenario`]: `[[settings]]`, `[rollout]`, `rescue`, `slow_cores`, `[traffic]`, and bodies with
 //! what they meet.
 
-use fleet_core::Time;
 use fleet_core::settings::Values;
 use fleet_core::sim::updates::{UpdateSetup, Updates};
 use fleet_core::sim::{Blocker, BodyModel, Sim};
+use fleet_core::{Place, Time};
 
 use super::autonomy::Autonomy;
 use super::document::Document;
 use super::keys::File;
 use super::names::Names;
 use super::vehicles::Vehicles;
-use super::{bodies, resize, robots, rollout, traffic, values};
+use super::{bodies, dead_chargers, resize, robots, rollout, traffic, values};
 use crate::readers::settings::Tables;
 use crate::readers::{Origin, ReadError};
 use crate::scenario::{OwnBody, Regions, Scenario, Site, Traffic, Wrong};
@@ -30,6 +30,7 @@ pub(crate) struct Operations {
     pub(crate) own_bodies: Vec<OwnBody>,
     vehicles: Option<Vehicles>,
     blockers: Vec<Blocker>,
+    dead_chargers: Vec<(Place, Time, Time)>,
     /// When the last of these comes or goes.
     pub(crate) last_blocker: Option<std::time::Duration>,
 }
@@ -96,7 +97,9 @@ impl Operations {
             .map_err(|wrong| document.wrong(wrong.within("traffic")))?;
         let model = file.bodies.as_ref().map(bodies::model).transpose();
         let blockers = bodies::blockers(&file.pallet, &file.person, &Regions::on(&scenario.floor, site));
+        let dead = dead_chargers::read(&file.dead_charger, scenario, &Regions::on(&scenario.floor, site));
         Ok(Operations {
+            dead_chargers: dead.map_err(|wrong| document.wrong(wrong))?,
             bodies: model.map_err(|wrong| document.wrong(wrong.within("bodies")))?,
             blockers: blockers.map_err(|wrong| document.wrong(wrong))?,
             last_blocker: bodies::last_change(&file.pallet, &file.person),
@@ -142,6 +145,11 @@ impl Operations {
             if let Some(time) = body.charging_time {
                 sim.set_charging_time(named.robot.id(), time);
             }
+            sim.limit_battery(named.robot.id(), body.stops_at.unwrap_or(1.0))
+                .map_err(|error| Origin::file(&scenario.name).wrong(error))?;
+        }
+        for (at, from, until) in self.dead_chargers {
+            sim.break_charger(at, from, until);
         }
         self.blockers
             .into_iter()

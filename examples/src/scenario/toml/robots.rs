@@ -61,6 +61,9 @@ pub(super) fn bodies(groups: &[RobotsKeys], sizes: &[usize]) -> Result<Vec<OwnBo
             Some(0.0) => return Err(Wrong::new(key, "must be greater than zero")),
             time => time.map(|time| values::seconds(&key, time)).transpose()?,
         };
+        let key = format!("robots[{k}].battery.stops_at");
+        let stops_at = group.battery.as_ref().and_then(|battery| battery.stops_at);
+        let stops_at = stops_at.map(|level| values::number(&key, level, 0.0, 1.0));
         let prices = group
             .prices
             .as_ref()
@@ -70,6 +73,7 @@ pub(super) fn bodies(groups: &[RobotsKeys], sizes: &[usize]) -> Result<Vec<OwnBo
         all.extend(std::iter::repeat_n(
             OwnBody {
                 charging_time,
+                stops_at: stops_at.transpose()?,
                 prices: prices.map(std::sync::Arc::new),
                 model: None,
             },
