@@ -159,7 +159,8 @@ pub struct Config {
     /// meanwhile, and give way to robots that need the charger.
     pub charge_below: OrderedFloat<f64>,
     /// The battery level at which a charging robot takes tasks again, from 0 to 1. Default: 0.9. At least
-    /// [`charge_below`](Self::charge_below). Before that level, a robot leaves its charger only for a critical task.
+    /// [`charge_below`](Self::charge_below). Before that level, a robot leaves its charger only for a critical task, for
+    /// a robot that cannot wait, or because the level has stopped rising.
     pub charge_to: OrderedFloat<f64>,
     /// How many bytes a second this node may send, unless it is a witness. Default: no limit.
     pub bandwidth: Bandwidth,

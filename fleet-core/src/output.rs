@@ -306,7 +306,7 @@ pub enum Event {
         /// What each robot has added, as the coordinator has last heard it.
         robots: Vec<(RobotId, crate::pricing::OwnTerm)>,
     },
-    /// The robot has no need of the charger to which it was [sent](Self::Charge), and another robot may. Stop charging or
+    /// The robot must leave the charger to which it was [sent](Self::Charge), for example to another robot. Stop charging or
     /// driving there, and go on as an idle robot. It comes only after [`Node::allow_top_ups`](crate::Node::allow_top_ups).
     LeaveCharger,
     /// The fleet has taken a step in [replacing](crate::Succession) a witness, and this node goes by that from now on.

@@ -6,6 +6,7 @@ mod assignment;
 mod auction;
 mod canaries;
 mod change;
+mod chargers;
 mod clocks;
 mod common;
 mod computing;

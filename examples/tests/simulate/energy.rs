@@ -58,6 +58,52 @@ fn a_robot_leaves_a_queue_before_its_battery_is_empty() {
 }
 
 #[test]
+fn a_scenario_has_dead_chargers_batteries_that_stop_early_and_levels_of_its_own() {
+    // The robot takes the task when it has charged, which takes a second for each percent.
+    let done_at = |keys: &str, battery: &str| {
+        let scenario = format!(
+            "{keys}
+            task = [{{ at = 5, stops = [{{ x = 3, y = 2 }}] }}]
+            [[robots]]
+            name = 'cart'
+            at = [{{ x = 2, y = 2 }}]
+            charging_time = 100
+            battery = {{ capacity = 1e6, level = 0.2{battery} }}"
+        );
+        let summary = summary("charger-faults", &scenario, "--duration=600");
+        summary["makespan"].as_f64().unwrap()
+    };
+    for (keys, battery, seconds) in [
+        ("", "", 70.0),
+        ("charge_to = 0.5", "", 30.0),
+        ("charge_below = 0.1", "", 5.0),
+        ("settings = [{ robot.cart.charge_to = 0.6 }]", "", 40.0),
+        ("", ", stops_at = 0.8", 180.0),
+        ("dead_charger = [{ charger = { x = 2, y = 2 } }]", "", 120.0),
+        ("dead_charger = [{ charger = { x = 2, y = 2 }, at = 20, repair_after = 30 }]", "", 100.0),
+    ] {
+        let late = done_at(keys, battery) - seconds;
+        assert!((0.0..10.0).contains(&late), "{keys}{battery}: {late}");
+    }
+}
+
+#[test]
+fn a_dead_charger_must_be_a_charger_and_the_levels_must_fit() {
+    for (keys, field) in [
+        ("dead_charger = [{ charger = 'plug' }]", "dead_charger[0].charger"),
+        ("dead_charger = [{ charger = { x = 5, y = 2 } }]", "dead_charger[0].charger"),
+        ("charge_to = 0.2", "charge_to"),
+        ("charge_below = 2", "charge_below"),
+    ] {
+        let folder = folder("charger-mistakes");
+        let scenario = format!("{FLOOR}{keys}\nrobots = [{{}}]\ntasks = [{{ count = 1 }}]");
+        fs::write(folder.join("site.toml"), scenario).unwrap();
+        let ended = run("simulate", &folder, &["site.toml", "--no-report"]);
+        assert!(ended.code == Some(1) && ended.err.contains(field), "{}", ended.err);
+    }
+}
+
+#[test]
 fn the_summary_and_the_report_count_empty_robots_and_tasks_that_no_charge_allows() {
     let scenario = "task = [{ stops = [{ x = 110, y = 2 }] }]
         robots = [

@@ -562,7 +562,7 @@ impl<B: Body> Executor<B> {
             Goal::Task(_) if self.load.differs() => self.stage = Stage::AtStop(Standstill::Load, now + TELL),
             Goal::Task(job) => self.begin_work(now, job.task.id(), node),
             Goal::Charger(_) => {
-                let reply = self.exchange(now, node, |_| ());
+                let reply = self.exchange(now, node, |turn| turn.begin_charge());
                 if let Some((reply, _)) =
                     reply.filter(|_| self.doubts.get().is_none() && !self.course.lacks_room())
                 {
@@ -610,7 +610,7 @@ impl<B: Body> Executor<B> {
     fn finish(&mut self, now: Time, node: &mut impl NodeAccess) {
         let Some(task) = self.task() else {
             // The node must see the full level before the battery loses some of it.
-            self.exchange(now, node, |turn| turn.leave_charger());
+            self.exchange(now, node, |turn| turn.finish_charge());
             return self.head_for(Goal::Idle);
         };
         self.reports.add(task, work::success(self.machine.body_mut()));

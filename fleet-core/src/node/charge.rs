@@ -26,7 +26,7 @@ pub(crate) enum ChargeMessage {
     Answer(u64, Result<(), ChargeError>),
     /// A charger is free, and the robot is the emptiest of those that are idle.
     TopUp,
-    /// Another robot needs the charger that this one holds while it is idle.
+    /// Another robot has more need of the charger that this one holds or waits for. Earlier builds obey only while idle.
     GiveWay,
 }
 

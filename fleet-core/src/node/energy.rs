@@ -2,6 +2,7 @@
 
 use super::Node;
 use super::turn::Turn;
+use crate::health::Status;
 use crate::resource::Purpose;
 use crate::time::Time;
 
@@ -29,10 +30,24 @@ impl Node {
         robot.is_some_and(|robot| robot.is_charging() && (!robot.needs_charger() || holds()))
     }
 
+    /// Returns the [health check](crate::health) `charging`. It warns of each charger at which the robot's charge did not
+    /// rise, and of a battery that stops below [`charge_to`](crate::Config::charge_to). Only a robot that runs an
+    /// [`Executor`](crate::Executor) finds these faults. `None` if this node has no robot with a battery.
+    pub fn charging_health(&self) -> Option<Status> {
+        let robot = self
+            .robot
+            .as_ref()
+            .filter(|robot| robot.state().battery().is_some())?;
+        Some(robot.charging_health(self.live_config.as_deref().unwrap_or(&self.config)))
+    }
+
     /// The level to which the robot charges: `charge_to`, or more for a long task.
     pub(crate) fn charge_to(&self) -> f64 {
-        let robot = self.robot.as_ref();
-        robot.map_or(self.config.charge_to.0, |robot| robot.charge_to(&self.config))
+        let (robot, config) = (
+            self.robot.as_ref(),
+            self.live_config.as_deref().unwrap_or(&self.config),
+        );
+        robot.map_or(config.charge_to.0, |robot| robot.charge_to(config))
     }
 }
 
@@ -45,6 +60,22 @@ impl Turn<'_> {
         self.node.with(self.now, self.travel, |parts, cx| {
             if let Some(robot) = parts.robot.as_mut() {
                 robot.leave_charger(cx);
+            }
+        });
+    }
+
+    /// The body is at its charger, and is told to charge. From now on its level must rise.
+    pub(crate) fn begin_charge(&mut self) {
+        if let Some(robot) = self.node.robot.as_mut() {
+            robot.begin_charge(self.now);
+        }
+    }
+
+    /// The body says that it has charged.
+    pub(crate) fn finish_charge(&mut self) {
+        self.node.with(self.now, self.travel, |parts, cx| {
+            if let Some(robot) = parts.robot.as_mut() {
+                robot.finish_charge(cx);
             }
         });
     }

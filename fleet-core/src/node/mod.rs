@@ -17,6 +17,7 @@ mod briefing;
 mod calendar;
 mod change;
 pub(crate) mod charge;
+mod charger_turns;
 mod clocks;
 mod commands;
 mod commitments;

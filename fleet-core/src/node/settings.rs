@@ -151,6 +151,7 @@ impl Parts<'_> {
         if parameters != *live.parameters {
             if let Some(robot) = self.robot.as_mut() {
                 robot.limit_speed(parameters.speed_limit(), cx);
+                robot.set_charge_patience(parameters.charge_patience());
             }
             (live.parameters, live.has_changed) = (Arc::new(parameters), true);
             cx.out.event(Event::Parameters(live.parameters.clone()));

@@ -8,6 +8,7 @@ use core::time::Duration;
 use ordered_float::OrderedFloat;
 
 use super::charge::{self, ChargeMessage};
+use super::charger_turns::ChargerTurns;
 use super::robot::is_worthwhile;
 use super::{Node, Parts};
 use crate::config::Config;
@@ -32,6 +33,7 @@ pub(super) struct TopUps {
     idle_since: SortedMap<RobotId, Time>,
     /// The robots that have not followed their latest invitation. No other gives way to them.
     absent: SortedSet<NodeId>,
+    turns: ChargerTurns,
     /// Whether the program of the robot on this node can be called off a charger.
     pub(super) is_allowed: bool,
 }
@@ -73,7 +75,13 @@ impl TopUps {
         candidates
     }
 
-    fn step(&mut self, idle: &SortedMap<NodeId, Idle<'_>>, usages: &[Usage<'_>], cx: &mut Context<'_>) {
+    /// Returns the waiting robots that get a charger which is free, or which an idle robot leaves.
+    fn step(
+        &mut self,
+        idle: &SortedMap<NodeId, Idle<'_>>,
+        usages: &[Usage<'_>],
+        cx: &mut Context<'_>,
+    ) -> SortedSet<NodeId> {
         let mut candidates = self.candidates(idle, usages, cx);
         let (mut free, mut served) = free_slots(usages);
         let mut holders = idle_holders(idle, usages);
@@ -108,6 +116,7 @@ impl TopUps {
                 send(holder, ChargeMessage::GiveWay, cx);
             }
         }
+        served
     }
 }
 
@@ -162,7 +171,8 @@ fn idle<'a>(member: &'a Member, now: Time, config: &Config) -> Option<Idle<'a>> 
 }
 
 impl Node {
-    /// Lets the robot on this node use free chargers while it is idle, if those are [resources](crate::resource).
+    /// Lets the robot on this node use free chargers while it is idle, if those are [resources](crate::resource). It then
+    /// also cuts a charge short for a robot that cannot wait.
     ///
     /// Its program must then obey [`Event::LeaveCharger`](crate::Event::LeaveCharger). The robot loops of this crate do, and
     /// call this.
@@ -203,6 +213,12 @@ impl Parts<'_> {
             .collect();
         let usage = |charger| self.extensions.resources.usage(charger, now, config);
         let usages: Vec<Usage<'_>> = resource::chargers(&config.resources).map(usage).collect();
-        self.extensions.top_ups.step(&idle, &usages, cx);
+        let served = self.extensions.top_ups.step(&idle, &usages, cx);
+        let charging = coordinator
+            .members()
+            .filter(|member| member.activity() == Activity::Charging && member.is_responsive(now, config))
+            .map(|member| (member.robot().id().node(), member.robot()))
+            .collect();
+        self.extensions.top_ups.turns.step(&charging, &usages, served, cx);
     }
 }

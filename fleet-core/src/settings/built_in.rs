@@ -13,6 +13,9 @@ pub(super) const PROMOTE_AFTER: &str = "promote_after";
 pub(super) const PROMOTE_TIMEOUT: &str = "promote_timeout";
 pub(super) const PROMOTE_THROUGH: &str = "promote_through";
 
+/// The seconds after which a charge that does not rise has stopped.
+pub(super) const CHARGE_PATIENCE: &str = "charge_patience";
+
 /// Users may declare this one, to give it a default and a range of their own.
 pub(super) const SPEED: &str = "speed";
 /// The lowest limit of the speed, in metres a second. To stop a robot, people halt it.
@@ -30,7 +33,8 @@ pub(super) fn parameter(name: &str) -> Option<Parameter> {
     Some(match name {
         "attempts" => range(Value::Integer(1), 1.0, 1000.0),
         "auction" | "gather" | "reoffer" => range(1.0.into(), 0.01, 3600.0),
-        "charge_below" => range(0.0.into(), 0.0, 1.0),
+        "charge_below" | "charge_to" => range(0.0.into(), 0.0, 1.0),
+        CHARGE_PATIENCE => range(1.0.into(), 1.0, 86_400.0),
         SPEED => Parameter::new(1.0.into()).with_range(Some(SLOWEST), None),
         PROMOTE_AFTER | PROMOTE_TIMEOUT => range(1.0.into(), 1.0, 604_800.0),
         PROMOTE_THROUGH => Parameter::new(Value::Text(String::new())),
@@ -42,7 +46,7 @@ pub(super) fn parameter(name: &str) -> Option<Parameter> {
 
 /// Whether coordinators use the parameter, so that it cannot differ between robots.
 pub(super) fn is_fleet_wide(name: &str) -> bool {
-    !matches!(name, "charge_below" | SPEED) && parameter(name).is_some()
+    !matches!(name, "charge_below" | "charge_to" | CHARGE_PATIENCE | SPEED) && parameter(name).is_some()
 }
 
 /// Whether the parameter changes what coordinators do. They run no staged version.
@@ -59,6 +63,7 @@ pub(crate) fn apply(config: &mut Config, name: &str, value: &Value) {
         ("gather", Some(seconds)) => config.gather = Duration::from_secs_f64(seconds),
         ("reoffer", Some(seconds)) => config.reoffer = Duration::from_secs_f64(seconds),
         ("charge_below", Some(level)) => config.charge_below = level.into(),
+        ("charge_to", Some(level)) => config.charge_to = level.into(),
         _ => {}
     }
 }

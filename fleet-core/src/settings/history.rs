@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 
 use serde::{Deserialize, Serialize};
 
-use super::layers::{self, Item, Key, Parameters, Values};
+use super::layers::{self, Item, Key, Layer, Parameters, Values};
 use super::{Placed, Section, SettingsError, built_in, canaries, invalid, site, stages};
 use crate::config::Config;
 use crate::document_limits::{MAX_VALUE, WriteError};
@@ -342,14 +342,25 @@ impl FleetSettings {
         stages::check(&self.values, change.stage.as_deref())
     }
 
-    /// Checks that each built-in value fits the other fields of `config`.
+    /// Checks that each built-in value fits the other fields of `config`, and the other values of the robots that get it.
     pub(crate) fn check_against(&self, config: &Config) -> Result<(), SettingsError> {
         for (key, item) in &self.values {
-            if let (Key::Value(_, name), Item::Value(value)) = (key, item)
-                && built_in::parameter(name).is_some()
-            {
+            let (Key::Value(layer, name), Item::Value(_)) = (key, item) else {
+                continue;
+            };
+            let robots = match layer {
+                _ if built_in::parameter(name).is_none() => Vec::new(),
+                Layer::Robot(robot) => alloc::vec![Some(*robot)],
+                Layer::Group(group) => {
+                    let members = layers::members(&self.values, group).into_iter().flatten();
+                    members.copied().map(Some).collect()
+                }
+                Layer::Fleet => alloc::vec![None],
+            };
+            for robot in robots {
                 let mut config = config.clone();
-                built_in::apply(&mut config, name, value);
+                let parameters = Parameters::resolve(0, &self.values, robot);
+                (parameters.iter()).for_each(|(name, value)| built_in::apply(&mut config, name, value));
                 config
                     .check()
                     .map_err(|error| invalid(key, format!("does not fit the orchestrators' {error}")))?;

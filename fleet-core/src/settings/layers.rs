@@ -146,6 +146,11 @@ impl Parameters {
         Some(self.get(built_in::SPEED)?.as_f64()?.max(built_in::SLOWEST))
     }
 
+    /// For how long a charge may fail to rise, if the settings say so.
+    pub(crate) fn charge_patience(&self) -> Option<core::time::Duration> {
+        core::time::Duration::try_from_secs_f64(self.get(built_in::CHARGE_PATIENCE)?.as_f64()?).ok()
+    }
+
     /// Returns the layer that sets the value of a parameter. `None` for a default.
     pub fn layer(&self, name: &str) -> Option<&Layer> {
         self.values.get(name)?.1.as_ref()

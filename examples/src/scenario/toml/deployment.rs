@@ -20,7 +20,12 @@ pub(super) fn read(file: &File, robots: &[NamedRobot], network: &Network) -> Res
         (None, Some(_)) => return Err(Wrong::new("servers", "goes with a `pattern`: there is none")),
         (None, None) => Deployment::default(),
     };
-    deployment.config.bandwidth = file.bandwidth;
+    let config = &mut deployment.config;
+    config.bandwidth = file.bandwidth;
+    let below = file.charge_below.unwrap_or(config.charge_below.0);
+    config.charge_below = values::number("charge_below", below, 0.0, 1.0)?.into();
+    let to = file.charge_to.unwrap_or(config.charge_to.0);
+    config.charge_to = values::number("charge_to", to, below, 1.0)?.into();
     if let Some(keys) = &file.timing {
         let timings = keys.read().map_err(|wrong| wrong.within("timing"))?;
         let applied = timings.apply(&mut deployment.config);

@@ -40,6 +40,8 @@ pub(super) struct File {
     pub(super) objective: BTreeMap<String, f64>,
     #[serde(default)]
     pub(super) chargers: Vec<Spot>,
+    pub(super) charge_below: Option<f64>,
+    pub(super) charge_to: Option<f64>,
     #[serde(default)]
     pub(super) zones: BTreeMap<String, Vec<[f64; 4]>>,
     #[serde(default)]

@@ -65,6 +65,10 @@ pub struct SettingsFile {
     pub on_loss_with_load: Option<fleet_core::OnLoss>,
     /// Where robots can charge.
     pub chargers: Vec<[f64; 2]>,
+    /// The level of the battery below which an idle robot goes to charge. Default: 0.25.
+    pub charge_below: Option<f64>,
+    /// The level to which robots charge. Default: 0.9.
+    pub charge_to: Option<f64>,
     /// Where robots retreat to that were cut off and lost their task.
     pub refuges: Vec<[f64; 2]>,
     /// How this program connects to the others.

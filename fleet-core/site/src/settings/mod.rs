@@ -399,6 +399,8 @@ fn config(file: &SettingsFile) -> Result<Config, Wrong> {
     file.algorithm.unwrap_or_default().apply(&mut config);
     file.priority.unwrap_or_default().apply(&mut config);
     config.chargers = places(&file.chargers);
+    config.charge_below = file.charge_below.map_or(config.charge_below, Into::into);
+    config.charge_to = file.charge_to.map_or(config.charge_to, Into::into);
     config.refuges = places(&file.refuges);
     config.bandwidth = file.bandwidth;
     if file.max_tasks == Some(0) {

@@ -6,6 +6,7 @@ use core::time::Duration;
 
 use ordered_float::OrderedFloat;
 
+use super::charge_watch::ChargeWatch;
 use crate::config::Config;
 use crate::context::Context;
 use crate::limits;
@@ -32,6 +33,8 @@ const FIRST_PAUSE: Duration = Duration::from_secs(2);
 const DOUBLINGS: u32 = 6;
 /// A robot that gets no floor towards its charger for this long tries another. Most queues move up much sooner.
 const PATIENCE: Duration = Duration::from_secs(120);
+/// A robot that has to leave its charger asks for none until it is off the dock, or for this long if it cannot get off.
+const LEAVING: Duration = Duration::from_secs(30);
 /// How often a robot compares its battery with its plan.
 const LOOK: Duration = Duration::from_millis(500);
 /// A pose that changes by fewer metres from one look to the next is that of a standing robot.
@@ -58,6 +61,9 @@ pub(super) struct Charging {
     failed: SortedSet<Place>,
     failures: u32,
     paused_until: Time,
+    /// Whether that pause ends as soon as the robot has released its charger.
+    is_leaving: bool,
+    watch: ChargeWatch,
     /// Where the robot was when it last compared its battery with its plan, and when it does so again.
     looked: (Option<Place>, Time),
     /// The charger that the robot was last sent to, if that is no resource.
@@ -131,6 +137,22 @@ struct Prospects {
 }
 
 impl Charging {
+    /// For a robot that joins again. It still knows its chargers and its battery.
+    pub(super) fn anew(&self) -> Self {
+        Charging {
+            watch: self.watch.clone(),
+            ..Charging::default()
+        }
+    }
+
+    pub(super) const fn watch(&self) -> &ChargeWatch {
+        &self.watch
+    }
+
+    pub(super) const fn set_patience(&mut self, patience: Option<Duration>) {
+        self.watch.set_patience(patience);
+    }
+
     pub(super) const fn is_on(&self) -> bool {
         self.is_on
     }
@@ -165,16 +187,19 @@ impl Charging {
     pub(super) fn begin_top_up(&mut self, robot: &Robot, cx: &mut Context<'_>) -> bool {
         let is_due = self.is_on || self.is_broken_off || self.want.is_some();
         let is_free = !is_due && cx.now.time >= self.paused_until;
-        let is_worthwhile = robot
-            .battery()
-            .is_some_and(|battery| is_worthwhile(battery.level(), cx.config));
+        let is_worthwhile = robot.battery().is_some_and(|battery| {
+            is_worthwhile(battery.level(), cx.config) && self.has_room(battery.level())
+        });
+        let now = cx.now.time;
         let is_sound = |choice: &Choice| {
             choice.name.is_some()
                 && !self.failed.contains(&choice.place)
+                && !self.watch.avoids(choice.place, now)
                 && !self.cut_off.contains(choice.place)
         };
         let goes = is_free && is_worthwhile && self.choices(robot, cx).iter().any(is_sound);
         if goes {
+            self.watch.stop();
             (self.is_on, self.is_shared, self.optional_since) = (true, true, Some(cx.now.time));
         }
         goes
@@ -191,6 +216,63 @@ impl Charging {
             self.is_request_stale |= waits;
         } else if waits && cx.now.time.since(since) > cx.config.lease.length() {
             (self.is_on, self.is_broken_off, self.want) = (false, false, None);
+        }
+    }
+
+    /// Whether a charge from this `level` gains enough before the battery stops.
+    fn has_room(&self, level: f64) -> bool {
+        level + WORTHWHILE < self.watch.limit()
+    }
+
+    /// The body is at its charger, and begins to charge.
+    pub(super) fn dock(&mut self, level: f64, now: Time) {
+        if let Some(at) = self.charger().filter(|_| self.is_on) {
+            self.watch.begin(at, level, now);
+        }
+    }
+
+    /// Follows the `level` of the battery. Returns whether the body is to charge, and the level has stopped rising.
+    pub(super) fn has_stalled(&mut self, level: f64, now: Time) -> bool {
+        self.watch.follow(level, now);
+        if !self.is_on || self.charger().is_none() {
+            self.watch.stop();
+        }
+        self.watch.has_stalled(now)
+    }
+
+    /// The charge has stopped below its target. If that is the charger's fault, the robot goes to another.
+    pub(super) fn end_short(&mut self, robot: &Robot, cx: &Context<'_>) {
+        let Some(battery) = robot.battery().filter(|_| self.is_on && self.watch.is_on()) else {
+            return;
+        };
+        self.watch.follow(battery.level(), cx.now.time);
+        if self
+            .watch
+            .judge(battery, self.target(cx.config), cx.now.time, cx.config)
+        {
+            self.end();
+        }
+        self.leave(cx.now.time);
+    }
+
+    /// Another robot cannot wait. This one goes to the end of the queue, or leaves its charger if it has had its turn.
+    /// Returns whether it leaves. It asks again if it still lacks the charge that it came for.
+    pub(super) fn share(&mut self, level: f64, now: Time) -> bool {
+        self.is_request_stale |= self.needs_resource() && self.prospects.held.is_none();
+        let leaves = self.needs_resource() && self.watch.has_had_turn(now);
+        if leaves {
+            self.want.take_if(|want| !want.is_first && level >= want.level.0);
+            self.is_broken_off = false;
+            self.leave(now);
+        }
+        leaves
+    }
+
+    fn leave(&mut self, now: Time) {
+        self.call_off();
+        self.watch.stop();
+        if self.is_shared {
+            (self.is_leaving, self.paused_until) = (true, now + LEAVING);
         }
     }
 
@@ -221,6 +303,8 @@ impl Charging {
         if battery.level() >= self.target(cx.config) {
             return Err(ChargeError::Full);
         }
+        // People may have repaired a charger.
+        self.watch.end_pauses(cx.now.time);
         self.is_ordered = true;
         Ok(())
     }
@@ -298,10 +382,25 @@ impl Charging {
             let metres = if must_go { choice.metres.0 } else { 0.0 };
             battery.level_after(battery.energy(metres, metres / robot.speed())) < target
         };
-        let Some(nearest) = choices.first().filter(gains) else {
+        let must_try = self.want.as_ref().is_some_and(|want| !want.docks.is_empty());
+        let is_of_use =
+            must_try || self.is_ordered || level < cx.config.charge_below.0 || self.has_room(level);
+        let Some(nearest) = choices.first().filter(gains).filter(|_| is_of_use) else {
             (self.want, self.is_ordered, self.is_broken_off) = (None, false, false);
             return false;
         };
+        if self.watch.avoids(nearest.place, cx.now.time) {
+            // All its chargers are faulty, so it does the work that it has the charge for.
+            self.want.take_if(|want| !want.is_first);
+            (self.is_ordered, self.is_broken_off) = (false, false);
+            self.paused_until = cx.now.time + FIRST_PAUSE;
+            return false;
+        }
+        self.is_request_stale |= self
+            .prospects
+            .held
+            .is_some_and(|held| self.watch.avoids(held, cx.now.time));
+        self.watch.stop();
         self.is_shared = choices.iter().any(|choice| choice.name.is_some());
         if !self.is_shared {
             self.plain = Some(nearest.place);
@@ -427,6 +526,16 @@ impl Charging {
         let mut choices: Vec<Choice> = all.into_iter().filter_map(choice).collect();
         choices.order();
         prefer(&mut choices, |choice| !self.cut_off.contains(choice.place));
+        prefer(&mut choices, |choice| {
+            !self.watch.avoids(choice.place, cx.now.time)
+        });
+        // A robot that is nearly empty leaves it to others to find out whether a charger was repaired.
+        if robot
+            .battery()
+            .is_some_and(|it| priority_at(it.level(), cx.config) == Priority::Critical)
+        {
+            prefer(&mut choices, |choice| !self.watch.is_faulty(choice.place));
+        }
         let docks = self.want.as_ref().map_or(&[][..], |want| &want.docks);
         prefer(&mut choices, |choice| docks.contains(&choice.place));
         if let Some((battery, nearest)) = robot.battery().zip(choices.first().map(|choice| choice.metres)) {
@@ -436,6 +545,12 @@ impl Charging {
             choices.retain(|choice| choice.metres == nearest || is_in_reach(choice.metres.0));
         }
         choices
+    }
+
+    /// The `docks` that plans may count on: those that are not faulty, unless all are.
+    pub(super) fn working(&self, mut docks: Vec<Place>, now: Time) -> Vec<Place> {
+        prefer(&mut docks, |dock| !self.watch.avoids(*dock, now));
+        docks
     }
 
     pub(super) fn keep_bookings(&mut self, bookings: &Bookings, cx: &Context<'_>) {
@@ -451,6 +566,9 @@ impl Charging {
     /// The robot waits for a charger until about `turn`, or has `held` one.
     pub(super) fn keep_request(&mut self, turn: Option<Time>, held: Option<Place>) {
         (self.prospects.turn, self.prospects.held) = (turn.unwrap_or(Time::ZERO), held);
+        if held.is_none() && core::mem::take(&mut self.is_leaving) {
+            self.paused_until = Time::ZERO;
+        }
     }
 
     /// The chargers that the schedule counts on. `None` if the robot has no battery, or may use no charger that is a
@@ -476,6 +594,7 @@ impl Charging {
                     now.utc + free(k).unwrap_or(Time::ZERO).since(now.time),
                 )
             })
+            .filter(|(place, _)| !self.watch.avoids(*place, now.time))
             .filter(|(place, _)| held.is_none_or(|held| held == *place))
             .collect();
         (!docks.is_empty()).then_some(Chargers {
@@ -488,7 +607,7 @@ impl Charging {
 }
 
 /// Keeps the choices that pass the test, unless none does.
-fn prefer(choices: &mut Vec<Choice>, test: impl Fn(&Choice) -> bool) {
+fn prefer<T>(choices: &mut Vec<T>, test: impl Fn(&T) -> bool) {
     if choices.iter().any(&test) {
         choices.retain(test);
     }

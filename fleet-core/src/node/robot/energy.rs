@@ -30,7 +30,7 @@ pub(super) fn charge_for(job: &Job, work: &mut Work, cx: &mut Context<'_>) -> bo
     let want = match reach.lasts(here, &trip, &mut cx.travel) {
         // Its tasks for later have the charge.
         true => is_worthwhile(work.charge(), cx.config).then(Want::default),
-        false => refill(&reach, here, &trip, cx),
+        false => refill(&reach, here, &trip, work, cx),
     };
     want.map(|want| work.want_charge(want)).is_some()
 }
@@ -70,15 +70,18 @@ fn make_do(work: &mut Work, drives: bool, cx: &mut Context<'_>) -> bool {
     }
     let (schedule, here) = (work.plan().schedule(), work.robot().pose().place);
     let want = match schedule.reach().zip(schedule.trip()) {
-        Some((reach, trip)) => refill(&reach, here, &trip, cx),
+        Some((reach, trip)) => refill(&reach, here, &trip, work, cx),
         None => Some(Want::default()),
     };
     want.map(|want| work.leave_to_charge(want, cx)).is_some()
 }
 
 /// The next charge on the way to `trip`. Holdups can make a charger seem the nearest that the battery does not last to.
-fn refill(reach: &Reach<'_>, here: Place, trip: &Trip, cx: &mut Context<'_>) -> Option<Want> {
-    let mut refill = reach.refill(here, trip, &mut cx.travel)?;
+fn refill(reach: &Reach<'_>, here: Place, trip: &Trip, work: &Work, cx: &mut Context<'_>) -> Option<Want> {
+    let limit = work.charging().watch().limit();
+    let mut refill = reach
+        .refill(here, trip, &mut cx.travel)
+        .filter(|refill| refill.level <= limit)?;
     let (map, docks) = (cx.travel.map(), &mut refill.docks);
     let nearest = reach.way_back(here, map)?;
     docks.retain(|dock| reach.gets_to((here, *dock), nearest, map));

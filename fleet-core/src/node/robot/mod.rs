@@ -15,6 +15,7 @@
 //! | `tasks` | the tasks that the robot claims or owns, with their leases |
 //! | `plan`, `charging`, `service` | the schedule; the battery; whether the robot may work |
 //! | `progress` | whether the robot is overdue with its work or its drive |
+//! | `charge_watch` | whether a charge still rises, and which chargers are faulty |
 //! | `own_price` | what the application adds to bids |
 //! | `briefed` | what the leader last said of the floor and of inherited urgency |
 //! | `trail` | where the robot had a link, and its way back |
@@ -22,6 +23,7 @@
 
 mod bidder;
 mod briefed;
+mod charge_watch;
 mod charging;
 mod choose;
 mod commitments;

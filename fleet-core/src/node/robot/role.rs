@@ -1,5 +1,6 @@
 //! The calls that a node makes to its robot, and the order in which the robot's parts answer them.
 
+mod charge;
 mod prices;
 mod progress;
 mod resources;
@@ -267,10 +268,10 @@ impl RobotRole {
         self.work.top_up(&self.service, cx);
     }
 
-    /// Another robot needs the charger that this one holds.
+    /// Another robot has more need of the charger that this one holds or waits for.
     pub(crate) fn give_way(&mut self, cx: &mut Context<'_>) {
         if self.service.may_set_out() {
-            self.work.give_way(cx);
+            self.work.share_charger(cx);
         }
     }
 

@@ -94,6 +94,7 @@ impl Work {
             news: self.news.anew(),
             commitments: self.commitments.anew(boot),
             pricer: self.pricer.clone(),
+            charging: self.charging.anew(),
             ..Work::new(self.robot.clone(), boot, config)
         }
     }
@@ -242,6 +243,7 @@ impl Work {
             .get()
             .chargers
             .usable(cx.config.docks_of(&self.robot));
+        let docks = self.charging.working(docks, cx.now.time);
         self.plan
             .set_chargers(&docks, self.charging.expected(&self.robot, cx));
     }

@@ -166,6 +166,7 @@ fn built_in() -> BTreeMap<&'static str, CheckTable> {
         ("bandwidth", high("bytes shed in 5 min", 1.0, None, 0.0)),
         ("security", high("refusals in 5 min", 10.0, None, 0.0)),
         ("certificate", low("days left", 30.0, 7.0, 0.0)),
+        ("charging", plain()),
         ("node", plain()),
         (WEBHOOK, plain()),
         (POSE, of_body()),

@@ -2,14 +2,15 @@
 
 use alloc::string::String;
 use alloc::vec::Vec;
+use core::time::Duration;
 
 use super::super::charging::Want;
 use super::super::service::Service;
 use super::Work;
 use crate::context::Context;
-use crate::message::Forfeit;
+use crate::message::{Activity, Forfeit};
 use crate::orders::ChargeError;
-use crate::output::StopReason;
+use crate::output::{Event, StopReason};
 use crate::place::Place;
 use crate::resource::Bookings;
 use crate::time::Time;
@@ -53,8 +54,53 @@ impl Work {
     pub(in super::super) fn leave_charger(&mut self, cx: &mut Context<'_>) {
         self.charging.end_if_full(self.charge(), cx.config);
         self.charging.fail(cx.now.time);
+        self.go_on_if_charged(cx);
+    }
+
+    pub(in super::super) fn begin_charge(&mut self, now: Time) {
+        self.charging.dock(self.charge(), now);
+    }
+
+    /// The body has ended its charge by itself, perhaps below the level that it was asked for.
+    pub(in super::super) fn finish_charge(&mut self, cx: &mut Context<'_>) {
+        self.charging.end_if_full(self.charge(), cx.config);
+        self.charging.end_short(&self.robot, cx);
+        self.leave_charger(cx);
+    }
+
+    pub(super) fn end_stalled_charge(&mut self, cx: &mut Context<'_>) {
+        if self.charging.has_stalled(self.charge(), cx.now.time) {
+            self.charging.end_short(&self.robot, cx);
+            cx.out.event(Event::LeaveCharger);
+            self.go_on_if_charged(cx);
+        }
+    }
+
+    /// The leader asks the robot to let another charge first.
+    pub(in super::super) fn share_charger(&mut self, cx: &mut Context<'_>) {
+        if self.activity() == Activity::Idle {
+            self.give_way(cx);
+        } else if self.charging.share(self.charge(), cx.now.time) {
+            cx.out.event(Event::LeaveCharger);
+            self.go_on_if_charged(cx);
+        }
+    }
+
+    /// The robot leaves its charger to others, unless it needs the charge.
+    pub(super) fn give_way(&mut self, cx: &mut Context<'_>) {
+        if self.activity() == Activity::Idle {
+            self.charging.call_off();
+            cx.out.event(Event::LeaveCharger);
+        }
+    }
+
+    pub(in super::super) const fn set_charge_patience(&mut self, patience: Option<Duration>) {
+        self.charging.set_patience(patience);
+    }
+
+    /// A charge has ended early. If it came before the robot's tasks, it may be enough for them.
+    fn go_on_if_charged(&mut self, cx: &mut Context<'_>) {
         if self.charging.comes_first() {
-            // Many chargers stop just short of a full battery.
             self.replan(cx);
             if !self.plan.schedule().strands(0.0, &mut cx.travel) {
                 self.charging.put_tasks_first();

@@ -6,8 +6,8 @@ use super::super::tasks::Held;
 use super::Work;
 use crate::context::Context;
 use crate::ids::TaskId;
-use crate::message::{Activity, Forfeit};
-use crate::output::{Event, StopReason};
+use crate::message::Forfeit;
+use crate::output::StopReason;
 use crate::task::{Alone, Priority};
 use crate::time::UtcTime;
 
@@ -169,16 +169,9 @@ impl Work {
         self.charging.set_wanted(Some(want));
     }
 
-    /// The robot leaves its charger to others, unless it needs the charge.
-    pub(in super::super) fn give_way(&mut self, cx: &mut Context<'_>) {
-        if self.activity() == Activity::Idle {
-            self.charging.call_off();
-            cx.out.event(Event::LeaveCharger);
-        }
-    }
-
     /// Whether charging keeps the robot from its tasks. A robot that charges until a release stops in time.
     fn goes_on_charging(&mut self, service: &Service, cx: &mut Context<'_>) -> bool {
+        self.end_stalled_charge(cx);
         let for_update = service.is_too_low_for_update(self.charge());
         self.charging.review_optional(self.charge(), for_update, cx);
         if self.charging.is_top_up() && (!service.takes_tasks() || self.tasks.iter().any(Held::has_begun)) {

@@ -97,6 +97,7 @@ fn read(node: &Node, state: &State, mut network: Status) -> Vec<Status> {
         .into_iter()
         .chain(journal)
         .chain(battery)
+        .chain(node.charging_health())
         .chain(bandwidth(node))
         .collect()
 }
