@@ -15,7 +15,7 @@
 //! |---|---|
 //! | [`Body`], [`Progress`], [`Pose`], [`Time`] | your robot: how it drives, works and stops |
 //! | [`Task`], [`TaskSpec`], [`Stop`], [`Place`] | what is to be done, and where |
-//! | [`TaskEnd`], [`Phase`], [`RobotStatus`], [`Halt`](halt::Halt) | what you ask of the fleet, and its answers |
+//! | [`TaskEnd`], [`TaskStatus`], [`Phase`], [`RobotStatus`], [`Halt`](halt::Halt) | what you ask of the fleet, and its answers |
 //!
 //! # The lower level
 //! All else is for programs with a [`Transport`] of their own, or without threads.
@@ -196,7 +196,7 @@ pub use message::Drain;
 pub use node::turn::Turn;
 pub use node::{
     ChangeError, ChangeId, ChargeError, ConfirmationId, CutOff, Estimate, EstimateError, EstimateId,
-    EstimatedBid, Node, Report, ReportError, RobotStatus, Subject, Succession, TaskEnd,
+    EstimatedBid, Node, Report, ReportError, RobotStatus, Subject, Succession, TaskEnd, TaskStatus,
 };
 pub use objective::{Cost, Objective, Terms};
 #[allow(deprecated)]

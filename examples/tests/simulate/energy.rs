@@ -80,7 +80,11 @@ fn a_scenario_has_dead_chargers_batteries_that_stop_early_and_levels_of_its_own(
         ("settings = [{ robot.cart.charge_to = 0.6 }]", "", 40.0),
         ("", ", stops_at = 0.8", 180.0),
         ("dead_charger = [{ charger = { x = 2, y = 2 } }]", "", 120.0),
-        ("dead_charger = [{ charger = { x = 2, y = 2 }, at = 20, repair_after = 30 }]", "", 100.0),
+        (
+            "dead_charger = [{ charger = { x = 2, y = 2 }, at = 20, repair_after = 30 }]",
+            "",
+            100.0,
+        ),
     ] {
         let late = done_at(keys, battery) - seconds;
         assert!((0.0..10.0).contains(&late), "{keys}{battery}: {late}");
@@ -91,7 +95,10 @@ fn a_scenario_has_dead_chargers_batteries_that_stop_early_and_levels_of_its_own(
 fn a_dead_charger_must_be_a_charger_and_the_levels_must_fit() {
     for (keys, field) in [
         ("dead_charger = [{ charger = 'plug' }]", "dead_charger[0].charger"),
-        ("dead_charger = [{ charger = { x = 5, y = 2 } }]", "dead_charger[0].charger"),
+        (
+            "dead_charger = [{ charger = { x = 5, y = 2 } }]",
+            "dead_charger[0].charger",
+        ),
         ("charge_to = 0.2", "charge_to"),
         ("charge_below = 2", "charge_below"),
     ] {
@@ -99,7 +106,11 @@ fn a_dead_charger_must_be_a_charger_and_the_levels_must_fit() {
         let scenario = format!("{FLOOR}{keys}\nrobots = [{{}}]\ntasks = [{{ count = 1 }}]");
         fs::write(folder.join("site.toml"), scenario).unwrap();
         let ended = run("simulate", &folder, &["site.toml", "--no-report"]);
-        assert!(ended.code == Some(1) && ended.err.contains(field), "{}", ended.err);
+        assert!(
+            ended.code == Some(1) && ended.err.contains(field),
+            "{}",
+            ended.err
+        );
     }
 }
 

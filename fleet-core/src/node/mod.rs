@@ -89,7 +89,7 @@ use mode::Ladder;
 pub use recording::{FrameCounts, Recording};
 use recording::{Input, Recorder};
 pub use replay::{Replay, ReplayError};
-pub use requests::{RobotStatus, TaskEnd};
+pub use requests::{RobotStatus, TaskEnd, TaskStatus};
 use robot::RobotRole;
 pub use robot::{Report, ReportError};
 pub use succession::Succession;

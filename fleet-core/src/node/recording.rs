@@ -74,6 +74,7 @@ pub(super) enum Input<'a> {
     JobTaken,
     JobDone(Time, u64),
     RequireFounding,
+    AskStatus(Time, TaskId),
 }
 
 /// The inputs of a coordinator between two calls of [`Node::take_recording`], with a checksum of its decisions.

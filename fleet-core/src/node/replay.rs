@@ -161,6 +161,7 @@ impl Replay {
             Input::CutOff(rules) => node.as_mut()?.set_cut_off(rules),
             Input::SendOrder(now, order) => _ = node.as_mut()?.send_order(now, &order, travel),
             Input::AskEnd(now, task) => _ = node.as_mut()?.ask_end(now, task, travel),
+            Input::AskStatus(now, task) => _ = node.as_mut()?.ask_status(now, task, travel),
             Input::AskRobots(now) => _ = node.as_mut()?.ask_for_robots(now, travel),
             Input::Message(to, bytes) => _ = node.as_mut()?.send_message(to, bytes),
             Input::Disk { is_slow, fails } => node.as_mut()?.set_disk(is_slow, fails),

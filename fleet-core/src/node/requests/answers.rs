@@ -1,5 +1,6 @@
 //! What the witnesses answer.
 
+use alloc::string::String;
 use alloc::vec::Vec;
 
 use serde::{Deserialize, Serialize};
@@ -21,6 +22,18 @@ pub struct TaskEnd {
     pub robot: Option<RobotId>,
     /// What the body has said of its work at the stops. The witnesses keep that for [`keep`](crate::Config::keep).
     pub results: Vec<StopResult>,
+}
+
+/// A task, as the leader sees it at the moment.
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct TaskStatus {
+    /// How far the task has come.
+    pub phase: Phase,
+    /// The robot that has the task, or had it last.
+    pub robot: Option<RobotId>,
+    /// If no robot works on the task, the [reason](crate::Waiting) as a sentence for people.
+    pub waiting: Option<String>,
 }
 
 /// A robot, as the leader sees it.

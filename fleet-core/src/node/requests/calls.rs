@@ -2,7 +2,7 @@
 
 use alloc::vec::Vec;
 
-use super::answers::{RobotStatus, TaskEnd};
+use super::answers::{RobotStatus, TaskEnd, TaskStatus};
 use super::message::{KIND, RequestMessage};
 use crate::ids::{NodeId, TaskId};
 use crate::invalid::{Invalid, at_most};
@@ -84,6 +84,23 @@ impl Node {
         let end = self.ask_for_end(now, task);
         self.step_requests(now, travel);
         end
+    }
+
+    /// Asks the leader how `task` stands and why it waits, from any node. Repeat the call a few times a second while it
+    /// returns `None`. The call after an answer begins a new question.
+    ///
+    /// # Errors
+    /// If the leader knows no such task or runs an earlier build, or this node lacks the [right](Self::set_rights) to ask.
+    pub fn ask_status(
+        &mut self,
+        now: Time,
+        task: TaskId,
+        travel: &mut dyn Travel,
+    ) -> Result<Option<TaskStatus>, Refusal> {
+        self.note(|| Input::AskStatus(now, task));
+        let status = self.ask_for_status(now, task);
+        self.step_requests(now, travel);
+        status
     }
 
     /// Asks the leader for all robots that have reported to it, from any node. Repeat the call a few times a second while it

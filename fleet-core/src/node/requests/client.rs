@@ -4,7 +4,7 @@ use alloc::string::ToString;
 use alloc::vec::Vec;
 use core::time::Duration;
 
-use super::answers::{RobotStatus, TaskEnd};
+use super::answers::{RobotStatus, TaskEnd, TaskStatus};
 use super::message::{KIND, RequestMessage};
 use crate::agreement::encode;
 use crate::config::Config;
@@ -39,6 +39,7 @@ pub(in crate::node) struct Client {
     kept: SortedMap<u64, Order>,
     pub(in crate::node) next: Option<Time>,
     ends: SortedMap<TaskId, Request<Result<TaskEnd, Refusal>>>,
+    statuses: SortedMap<TaskId, Request<Result<TaskStatus, Refusal>>>,
     list: Option<List>,
     next_sweep: Time,
     /// What this node asks of the witness on it.
@@ -164,6 +165,8 @@ impl Client {
             self.earlier.retain(|number, _| self.orders.contains_key(number));
             self.ends
                 .retain(|_, request| now.since(request.asked) < ABANDONED);
+            self.statuses
+                .retain(|_, request| now.since(request.asked) < ABANDONED);
         }
         self.list.take_if(|list| now.since(list.asked) >= ABANDONED);
     }
@@ -201,6 +204,12 @@ impl Client {
                 let is_open = |it: &&mut Request<_>| !matches!(it.answers.get(&from), Some((_, Ok(_))));
                 if let Some(request) = request.filter(is_open) {
                     request.answers.insert(from, (now, end));
+                }
+            }
+            RequestMessage::Status(number, task, status) => {
+                let request = self.statuses.get_mut(&task);
+                if let Some(request) = request.filter(|it| it.first.as_micros() == number) {
+                    request.answers.insert(from, (now, status));
                 }
             }
             RequestMessage::Robots(number, after, page) => {
@@ -378,6 +387,31 @@ impl Node {
         if request.is_due(now, config.heartbeat, config.heartbeat * RENEWAL) {
             request.answers.clear();
             self.ask_witnesses(Class::Control, &RequestMessage::Await(task));
+        }
+        Ok(None)
+    }
+
+    pub(super) fn ask_for_status(&mut self, now: Time, task: TaskId) -> Result<Option<TaskStatus>, Refusal> {
+        let (retry, leader) = (self.config().retry, self.leader());
+        if let Some(leader) = leader.filter(|it| self.gate.register.lacks_now(*it, Features::PROGRESS)) {
+            return Err(Refusal::Unsupported(leader));
+        }
+        let client = &mut self.extensions.client;
+        client.sweep(now);
+        if client.statuses.len() >= ROOM && !client.statuses.contains_key(&task) {
+            return Ok(None);
+        }
+        let request = client.statuses.entry(task).or_insert(Request::new(now));
+        request.asked = now;
+        if let Some((_, status)) = request.answers.values().next().cloned() {
+            client.statuses.remove(&task);
+            return status.map(Some);
+        }
+        if let Some(leader) = leader
+            && request.is_due(now, retry, LONGEST_PAUSE)
+        {
+            let message = RequestMessage::Explain(request.first.as_micros(), task);
+            self.ask(leader, Class::Control, &message);
         }
         Ok(None)
     }

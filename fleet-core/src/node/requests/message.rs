@@ -6,7 +6,7 @@ use core::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-use super::answers::{RobotStatus, TaskEnd};
+use super::answers::{RobotStatus, TaskEnd, TaskStatus};
 use crate::halt::HaltId;
 use crate::ids::{RobotId, TaskId};
 use crate::orders::{Order, Progress, Refusal};
@@ -35,6 +35,9 @@ pub(crate) enum RequestMessage {
     ListHalts(u64),
     /// Each halt, and for how long the witness has known it.
     Halts(u64, Vec<(HaltId, Duration)>),
+    /// Asks the leader how a task stands, under a number that the answer repeats.
+    Explain(u64, TaskId),
+    Status(u64, TaskId, Result<TaskStatus, Refusal>),
 }
 
 #[cfg(test)]

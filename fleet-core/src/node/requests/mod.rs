@@ -1,4 +1,4 @@
-//! Any node is a client of the witnesses: it sends them orders, and asks how a task has ended and which robots there are.
+//! Any node is a client of the witnesses: it sends them orders, and asks about tasks and robots.
 //!
 //! As with [`Node::give_order`](crate::Node::give_order), the application repeats its call until that has the answer. The
 //! node repeats the frame only within such a call, so a request that no witness has taken never acts after its caller has given
@@ -11,7 +11,7 @@ mod client;
 mod message;
 mod witness;
 
-pub use answers::{RobotStatus, TaskEnd};
+pub use answers::{RobotStatus, TaskEnd, TaskStatus};
 pub(super) use client::Client;
 pub(crate) use message::KIND;
 #[cfg(feature = "sim")]

@@ -1,8 +1,9 @@
 //! A witness answers the requests of nodes.
 
+use alloc::string::ToString;
 use alloc::vec::Vec;
 
-use super::answers::{RobotStatus, TaskEnd};
+use super::answers::{RobotStatus, TaskEnd, TaskStatus};
 use super::client::RENEWAL;
 use super::message::{KIND, RequestMessage};
 use crate::ids::{NodeId, RobotId, TaskId};
@@ -37,6 +38,7 @@ impl Node {
             RequestMessage::Message(bytes) => return self.out.event(Event::Message { from, bytes }),
             RequestMessage::Progress(..)
             | RequestMessage::Ended(..)
+            | RequestMessage::Status(..)
             | RequestMessage::Robots(..)
             | RequestMessage::Halts(..) => {
                 if self.config.is_witness(from) {
@@ -58,7 +60,10 @@ impl Node {
                 Some(end) => RequestMessage::Ended(task, end),
                 None => return,
             },
-            RequestMessage::ListHalts(_) if !self.is_ready() => return,
+            RequestMessage::ListHalts(_) | RequestMessage::Explain(..) if !self.is_ready() => return,
+            RequestMessage::Explain(number, task) => {
+                RequestMessage::Status(number, task, self.status_of(now, from, task))
+            }
             RequestMessage::ListHalts(number) => {
                 // A node without the right gets its refusal when it sends the order itself.
                 let may_resume = self.extensions.rights.allow(from, Some(Right::Resume));
@@ -132,11 +137,29 @@ impl Node {
         progress
     }
 
+    fn check_right_to_tasks(&self, from: NodeId) -> Result<(), Refusal> {
+        let may = |right| self.extensions.rights.allow(from, Some(right));
+        match may(Right::Submit) || may(Right::List) {
+            true => Ok(()),
+            false => Err(Refusal::NotAllowed(Some(Right::List))),
+        }
+    }
+
+    fn status_of(&self, now: Time, from: NodeId, task: TaskId) -> Result<TaskStatus, Refusal> {
+        self.check_right_to_tasks(from)?;
+        let state = self.state(task).ok_or(Refusal::UnknownTask(task))?;
+        let why = self.why_waiting(now, task);
+        Ok(TaskStatus {
+            phase: state.phase.clone(),
+            robot: state.robot,
+            waiting: why.map(|why| why.describe(&|id| id.to_string())),
+        })
+    }
+
     /// The answer, if there is one now.
     fn await_end(&mut self, now: Time, from: NodeId, task: TaskId) -> Option<Result<TaskEnd, Refusal>> {
-        let may = |right| self.extensions.rights.allow(from, Some(right));
-        if !may(Right::Submit) && !may(Right::List) {
-            return Some(Err(Refusal::NotAllowed(Some(Right::List))));
+        if let Err(refusal) = self.check_right_to_tasks(from) {
+            return Some(Err(refusal));
         }
         if let Some(end) = self.end_of(task) {
             return Some(Ok(end));

@@ -8,7 +8,7 @@ use std::fmt;
 
 use fleet_core::halt::{Halt, HaltId, Resume};
 use fleet_core::orders::{Command, Order, Outcome, Stage, TaskOutcome};
-use fleet_core::{NodeId, Phase, RobotId, RobotStatus, Task, TaskEnd, TaskId, uuid};
+use fleet_core::{NodeId, Phase, RobotId, RobotStatus, Task, TaskEnd, TaskId, TaskStatus, uuid};
 use fleet_site::names;
 pub use inbox::Message;
 pub(super) use inbox::{Inbox, Letterbox};
@@ -114,6 +114,18 @@ impl Fleet {
         self.repeater.repeat(IfDropped::Ends, move |turn| {
             let end = turn.node.ask_end(turn.now, task, turn.travel);
             end.map_err(|refusal| error::refused(&refusal)).transpose()
+        })
+    }
+
+    /// Asks the leader how a task stands. If no robot works on the task, the answer says why, in the words of `fleetctl list`.
+    pub fn status(&self, task: TaskId) -> Request<TaskStatus> {
+        self.repeater.repeat(IfDropped::Ends, move |turn| {
+            let status = turn.node.ask_status(turn.now, task, turn.travel).transpose()?;
+            let with_names = |mut status: TaskStatus| {
+                status.waiting = status.waiting.as_deref().map(names::readable);
+                status
+            };
+            Some(status.map(with_names).map_err(|refusal| error::refused(&refusal)))
         })
     }
 

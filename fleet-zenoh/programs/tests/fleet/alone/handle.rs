@@ -8,7 +8,7 @@ use std::time::Duration;
 use fleet_core::halt::{Halt, Resume};
 use fleet_core::membership::HaltState;
 use fleet_core::urgency::{PriorityScheme, Urgency};
-use fleet_core::{Body, Phase, Place, Pose, Progress, Stop, Task, TaskSpec, Time, UtcTime};
+use fleet_core::{Body, Phase, Place, Pose, Progress, Stop, Task, TaskId, TaskSpec, Time, UtcTime};
 use fleet_zenoh::key::Topic;
 use fleet_zenoh::site::{
     Error, ErrorKind, Fleet, Joiner, RobotMap, Settings, new_task_id, robot_id, robot_name,
@@ -16,7 +16,7 @@ use fleet_zenoh::site::{
 use zenoh::{Session, Wait};
 
 use super::Site;
-use crate::processes::{LONG, until};
+use crate::processes::{LONG, out, until, until_ok};
 
 const MOMENT: Duration = Duration::from_millis(300);
 
@@ -120,6 +120,29 @@ fn names_and_ids_of_robots_lead_to_each_other() {
         assert_eq!(robot_name(robot_id(name).unwrap()), name);
     }
     assert_eq!(kind(robot_id("r 4")), Some(ErrorKind::Refused));
+}
+
+#[test]
+fn a_robot_and_a_laptop_learn_why_all_robots_decline_a_task() {
+    let knee = "robot.actions = ['climb']\nrobot.prices.actions.climb.decline = 'my knee is hot'";
+    let site = Site::new("alone-declined", 4, false, knee);
+    let _witnesses = Vec::from_iter((1..=3).map(|k| site.start_robot(k)));
+    let (asker, _laptop) = (Robot::start(&site, 4), site.start_laptop(&[]));
+    // The body of the robot in this process has no prices, so it must not get the task.
+    site.ctl(&["drain", "r4"], "");
+    site.ctl(&["submit"], "id,x,y,action\nstairs,1,0,climb\n");
+    let stairs = TaskId::from_u128(fleet_site::names::id("stairs").unwrap());
+    let has_reason = |words: String| match words.contains("my knee is hot") && words.contains("r2") {
+        true => Ok(()),
+        false => Err(words),
+    };
+    until_ok("the laptop knows", || has_reason(out(&site.ctl(&["list"], ""))));
+    until_ok("the robot knows", || {
+        let status = asker.fleet.status(stairs).wait(LONG).unwrap();
+        has_reason(status.waiting.unwrap_or_default())
+    });
+    let unknown = asker.fleet.status(new_task_id()).wait(LONG);
+    assert_eq!(kind(unknown), Some(ErrorKind::Refused));
 }
 
 #[test]
