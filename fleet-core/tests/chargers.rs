@@ -5,7 +5,7 @@ use std::time::Duration;
 use fleet_core::health::Level;
 use fleet_core::movement::{Roadmap, Rules};
 use fleet_core::resource::{Kind, Resource};
-use fleet_core::settings::{Item, Key, Layer, Values};
+use fleet_core::settings::{Item, Key, Layer, Parameter, Values};
 use fleet_core::sim::{Arrivals, Doing, Happening, Observer, Setup, Sim};
 use fleet_core::travel::{GridMap, GridTravel};
 use fleet_core::{
@@ -254,6 +254,16 @@ fn the_settings_give_one_robot_its_own_level_and_patience() {
             "{case:?}: {stays:?}"
         );
     }
+}
+
+#[test]
+fn a_parameter_that_a_site_has_declared_before_it_was_built_in_stays_its_own() {
+    let mut sim = hall((Strategy::Centralized, false), &[NEAR], &[0.2], 0.0, &[]);
+    let declared = Item::Parameter(Parameter::new(0.1.into()));
+    let values = Values::from_iter([(Key::Parameter("charge_to".into()), declared)]);
+    sim.change_settings(Time::ZERO, values, None).unwrap();
+    Stays::default().until(700, &mut sim);
+    assert!(level(&sim, 0) >= 0.9, "{}", level(&sim, 0));
 }
 
 #[test]

@@ -51,7 +51,7 @@ impl Node {
         let retry = self.link.congestion.retry(self.config.retry);
         let live = (parameters.version() > 0 || placed.version > 0 || retry.is_some()).then(|| {
             let mut config = Box::new(self.config.clone());
-            (parameters.iter()).for_each(|(name, value)| built_in::apply(&mut config, name, value));
+            parameters.apply_to(&mut config);
             crate::resource::extend(&mut config.resources, &placed.resources);
             config.retry = retry.unwrap_or(config.retry);
             config

@@ -13,6 +13,7 @@ pub(super) const PROMOTE_AFTER: &str = "promote_after";
 pub(super) const PROMOTE_TIMEOUT: &str = "promote_timeout";
 pub(super) const PROMOTE_THROUGH: &str = "promote_through";
 
+const CHARGE_TO: &str = "charge_to";
 /// The seconds after which a charge that does not rise has stopped.
 pub(super) const CHARGE_PATIENCE: &str = "charge_patience";
 
@@ -33,7 +34,7 @@ pub(super) fn parameter(name: &str) -> Option<Parameter> {
     Some(match name {
         "attempts" => range(Value::Integer(1), 1.0, 1000.0),
         "auction" | "gather" | "reoffer" => range(1.0.into(), 0.01, 3600.0),
-        "charge_below" | "charge_to" => range(0.0.into(), 0.0, 1.0),
+        "charge_below" | CHARGE_TO => range(0.0.into(), 0.0, 1.0),
         CHARGE_PATIENCE => range(1.0.into(), 1.0, 86_400.0),
         SPEED => Parameter::new(1.0.into()).with_range(Some(SLOWEST), None),
         PROMOTE_AFTER | PROMOTE_TIMEOUT => range(1.0.into(), 1.0, 604_800.0),
@@ -44,9 +45,14 @@ pub(super) fn parameter(name: &str) -> Option<Parameter> {
     })
 }
 
+/// Whether a site that declares a parameter of this name keeps it as its own. Earlier builds did not have these built in.
+pub(super) fn yields_to_declaration(name: &str) -> bool {
+    matches!(name, CHARGE_TO | CHARGE_PATIENCE)
+}
+
 /// Whether coordinators use the parameter, so that it cannot differ between robots.
 pub(super) fn is_fleet_wide(name: &str) -> bool {
-    !matches!(name, "charge_below" | "charge_to" | CHARGE_PATIENCE | SPEED) && parameter(name).is_some()
+    !matches!(name, "charge_below" | CHARGE_TO | CHARGE_PATIENCE | SPEED) && parameter(name).is_some()
 }
 
 /// Whether the parameter changes what coordinators do. They run no staged version.
@@ -55,7 +61,7 @@ pub(super) fn is_for_orchestrators(name: &str) -> bool {
 }
 
 /// Overrides the field `name`, if that is a built-in number.
-pub(crate) fn apply(config: &mut Config, name: &str, value: &Value) {
+pub(super) fn apply(config: &mut Config, name: &str, value: &Value) {
     let is_valid = parameter(name).is_some_and(|parameter| parameter.check_value(value).is_ok());
     match (name, value.as_f64().filter(|_| is_valid)) {
         ("attempts", Some(count)) => config.attempts = count as u32,
@@ -63,7 +69,7 @@ pub(crate) fn apply(config: &mut Config, name: &str, value: &Value) {
         ("gather", Some(seconds)) => config.gather = Duration::from_secs_f64(seconds),
         ("reoffer", Some(seconds)) => config.reoffer = Duration::from_secs_f64(seconds),
         ("charge_below", Some(level)) => config.charge_below = level.into(),
-        ("charge_to", Some(level)) => config.charge_to = level.into(),
+        (CHARGE_TO, Some(level)) => config.charge_to = level.into(),
         _ => {}
     }
 }

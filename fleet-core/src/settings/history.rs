@@ -359,8 +359,7 @@ impl FleetSettings {
             };
             for robot in robots {
                 let mut config = config.clone();
-                let parameters = Parameters::resolve(0, &self.values, robot);
-                (parameters.iter()).for_each(|(name, value)| built_in::apply(&mut config, name, value));
+                Parameters::resolve(0, &self.values, robot).apply_to(&mut config);
                 config
                     .check()
                     .map_err(|error| invalid(key, format!("does not fit the orchestrators' {error}")))?;

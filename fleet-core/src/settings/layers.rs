@@ -9,6 +9,7 @@ use ordered_float::OrderedFloat;
 use serde::{Deserialize, Serialize};
 
 use super::{Parameter, Section, SettingsError, Value, built_in, invalid};
+use crate::config::Config;
 use crate::ids::RobotId;
 use crate::sorted::{SortedMap, SortedSet};
 
@@ -61,6 +62,8 @@ pub enum Item {
 pub struct Parameters {
     version: u64,
     values: SortedMap<String, (Value, Option<Layer>)>,
+    /// The built-in names that the site uses for parameters of its own.
+    own: SortedSet<String>,
     /// What the lanes of its way allow at present. Only a body is told that.
     pub(crate) lane_limit: Option<OrderedFloat<f64>>,
 }
@@ -94,12 +97,13 @@ impl Parameters {
             Layer::Group(group) => robot.is_some_and(|robot| is_member(all, group, robot)),
             Layer::Robot(other) => robot == Some(*other),
         };
-        let mut values = SortedMap::new();
+        let (mut values, mut own) = (SortedMap::new(), SortedSet::new());
         // Keys are in the order of their layers, so later ones override.
         for entry in all {
             match entry {
                 (Key::Parameter(name), Item::Parameter(parameter)) => {
                     values.insert(name.clone(), (parameter.default_value().clone(), None));
+                    own.extend(built_in::yields_to_declaration(name).then(|| name.clone()));
                 }
                 (Key::Value(layer, name), Item::Value(value)) if applies(layer) => {
                     let value = declaration(all, name).map(|parameter| parameter.convert(value));
@@ -111,6 +115,7 @@ impl Parameters {
         Parameters {
             version,
             values,
+            own,
             lane_limit: None,
         }
     }
@@ -148,7 +153,21 @@ impl Parameters {
 
     /// For how long a charge may fail to rise, if the settings say so.
     pub(crate) fn charge_patience(&self) -> Option<core::time::Duration> {
-        core::time::Duration::try_from_secs_f64(self.get(built_in::CHARGE_PATIENCE)?.as_f64()?).ok()
+        let (_, seconds) = self
+            .not_own()
+            .find(|(name, _)| *name == built_in::CHARGE_PATIENCE)?;
+        core::time::Duration::try_from_secs_f64(seconds.as_f64()?).ok()
+    }
+
+    /// Overrides the fields of `config` for which there are built-in values.
+    pub(crate) fn apply_to(&self, config: &mut Config) {
+        for (name, value) in self.not_own() {
+            built_in::apply(config, name, value);
+        }
+    }
+
+    fn not_own(&self) -> impl Iterator<Item = (&str, &Value)> {
+        self.iter().filter(|(name, _)| !self.own.contains(*name))
     }
 
     /// Returns the layer that sets the value of a parameter. `None` for a default.
@@ -209,8 +228,9 @@ fn check_item(all: &Values, key: &Key, item: &Item) -> Result<(), String> {
             "a name has 1 to {NAME} ASCII letters, digits, '-' and '_'"
         ));
     }
+    let may_be_declared = name == built_in::SPEED || built_in::yields_to_declaration(name);
     match (key, item) {
-        (Key::Parameter(_), _) if name != built_in::SPEED && built_in::parameter(name).is_some() => {
+        (Key::Parameter(_), _) if built_in::parameter(name).is_some() && !may_be_declared => {
             Err("is built in: set it without a declaration".into())
         }
         (Key::Parameter(_), Item::Parameter(parameter)) => parameter.check(),

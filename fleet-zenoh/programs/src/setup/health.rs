@@ -110,6 +110,8 @@ pub(crate) enum Source {
     Body,
 }
 
+const CHARGING: &str = "charging";
+
 /// The defaults of the built-in checks. Load alone never restricts a robot: that would move the load to the others.
 fn built_in() -> BTreeMap<&'static str, CheckTable> {
     let plain = || CheckTable {
@@ -166,7 +168,7 @@ fn built_in() -> BTreeMap<&'static str, CheckTable> {
         ("bandwidth", high("bytes shed in 5 min", 1.0, None, 0.0)),
         ("security", high("refusals in 5 min", 10.0, None, 0.0)),
         ("certificate", low("days left", 30.0, 7.0, 0.0)),
-        ("charging", plain()),
+        (CHARGING, plain()),
         ("node", plain()),
         (WEBHOOK, plain()),
         (POSE, of_body()),
@@ -228,7 +230,10 @@ impl HealthTable {
                     format_args!("needs `command`, `file`, `ros2` or `body`, or one of these names: {known}"),
                 ));
             }
-            let rule = table.rule(built_in.get(name).unwrap_or(&empty), source.is_some());
+            // Earlier builds did not have this check, so one with a source is the site's own.
+            let is_own = name == CHARGING && source.is_some();
+            let defaults = built_in.get(name).filter(|_| !is_own);
+            let rule = table.rule(defaults.unwrap_or(&empty), source.is_some());
             rule.and_then(|rule| Ok(monitor.add(name, rule)?))
                 .map_err(|wrong| wrong.within(&field))?;
             sources.extend(source.map(|source| (name.to_owned(), source)));
