@@ -16,7 +16,8 @@ use crate::nearest::{Pair, nearest};
 pub(super) const PERIOD: f64 = 2.0;
 /// In an assignment, one class of priority outweighs this many metres.
 const CLASS: f64 = 1e7;
-/// After this many seconds a dispatcher takes its task from a robot that cannot move, and never gives it another.
+/// After this many seconds a dispatcher takes its task from a robot that cannot move, and never gives it another. It
+/// gives up a dead charger as quickly.
 const TIMEOUT: f64 = 60.0;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -57,6 +58,8 @@ struct Run<'a, 'b> {
     waiting: Vec<usize>,
     /// When the robot that cannot move loses its order, and which order that is.
     timeout: Option<(f64, usize)>,
+    /// For each shared charger, when its queue will be gone.
+    queues: Vec<f64>,
     record: Record,
     /// Drives to chargers: when each began, its metres, and the speed.
     detours: Vec<(f64, f64, f64)>,
@@ -131,9 +134,11 @@ impl<'a, 'b> Run<'a, 'b> {
             vehicles: problem.robots.iter().map(vehicle).collect(),
             waiting: Vec::new(),
             timeout: None,
+            queues: vec![0.0; problem.shared_chargers.len()],
             record: Record {
                 work: vec![None; problem.orders.len()],
                 metres: 0.0,
+                ran_empty: 0,
             },
             detours: Vec::new(),
             problem,
@@ -171,6 +176,9 @@ impl<'a, 'b> Run<'a, 'b> {
         let is_low = vehicle
             .battery
             .is_some_and(|battery| battery.level < rules.charge_to);
+        if is_low && !self.queues.is_empty() {
+            return self.queue_up(k);
+        }
         let Some((charger, metres)) = self.problem.charger(vehicle.place).filter(|_| is_low) else {
             return;
         };
@@ -181,6 +189,34 @@ impl<'a, 'b> Run<'a, 'b> {
             battery.level = rules.charge_to;
         }
         vehicle.is_docked = true;
+    }
+
+    /// Sends a robot to the shared charger at which it can begin first, and lets it wait for its turn there.
+    fn queue_up(&mut self, k: usize) {
+        let (vehicle, rules) = (&mut self.vehicles[k], self.rules);
+        let speed = vehicle.robot.speed();
+        let turns = (0..self.queues.len()).map(|number| {
+            let charger = self.problem.shared_chargers[number];
+            let metres = self.problem.metres(vehicle.place, charger);
+            let wait = (self.queues[number] - self.now - metres / speed).max(0.0);
+            (metres / speed + wait, number, charger, metres, wait)
+        });
+        let Some((_, number, charger, metres, wait)) = turns.min_by(|a, b| a.0.total_cmp(&b.0)) else {
+            return;
+        };
+        self.detours.push((self.now, metres, speed));
+        if self.problem.surprises.dead_charger == Some(charger) {
+            self.queues[number] = f64::INFINITY;
+            return vehicle.go(charger, metres, wait + TIMEOUT);
+        }
+        vehicle.go(charger, metres, wait);
+        match &mut vehicle.battery {
+            Some(battery) if battery.level > 0.0 => {
+                vehicle.free += (rules.charge_to - battery.level) * rules.charging_time;
+                (battery.level, self.queues[number]) = (rules.charge_to, vehicle.free);
+            }
+            _ => (vehicle.free, self.record.ran_empty) = (f64::INFINITY, self.record.ran_empty + 1),
+        }
     }
 
     /// Gives tasks to free robots. Returns when the last of these tasks ends, if there are any.
@@ -196,7 +232,7 @@ impl<'a, 'b> Run<'a, 'b> {
         let mut last = None;
         for pair in chosen {
             let (vehicle, order) = (&mut self.vehicles[pair.vehicle], &self.problem.orders[pair.order]);
-            if self.problem.overruns.immobile == Some(vehicle.robot.id()) {
+            if self.problem.surprises.immobile == Some(vehicle.robot.id()) {
                 (vehicle.free, self.timeout) = (f64::INFINITY, Some((now + TIMEOUT, pair.order)));
                 self.waiting.retain(|order| *order != pair.order);
                 last = last.or(Some(now));

@@ -4,6 +4,7 @@ use std::f64::consts::TAU;
 use std::sync::LazyLock;
 use std::time::Duration;
 
+use fleet_core::resource::{Kind, Resource};
 use fleet_core::{
     Ability, BatterySpec, Load, Place, Point, Priority, Robot, RobotId, RobotSpec, Stop, Task, TaskId,
     TaskSpec, UtcTime,
@@ -55,6 +56,16 @@ const BATTERY: BatterySpec = BatterySpec {
 };
 const LEVELS: (f64, f64) = (0.3, 0.9);
 const CHARGERS: [Point; 2] = [Point::new(0.0, HEIGHT / 2.0), Point::new(WIDTH, HEIGHT / 2.0)];
+/// With scarce chargers, all robots begin just above the level at which they go to charge. A charger gives 1,000 W, and a robot
+/// that has work for half of its time uses about 150 W.
+const LOW_BATTERY: BatterySpec = BatterySpec {
+    capacity: 1.8e6,
+    level: 0.26,
+    reserve: 0.15,
+    ..BATTERY
+};
+/// This charger lies between the two others, so it is the nearest for many robots.
+pub(super) const DEAD_CHARGER: Point = Point::new(WIDTH / 2.0, 0.0);
 
 static WAREHOUSE: LazyLock<Floor> = LazyLock::new(|| Scenario::bundled(1).floor);
 
@@ -74,6 +85,11 @@ pub(super) fn scenario(row: &Row, seed: u64) -> Scenario {
     if row.has(Extra::Teams) {
         draw.form_teams(&mut tasks);
     }
+    let mut deployment = Deployment::default();
+    if row.has(Extra::ScarceChargers) {
+        let places = CHARGERS.into_iter().chain([DEAD_CHARGER]);
+        deployment.config.resources = places.zip(1..).map(shared_charger).collect();
+    }
     Scenario {
         name: row.name.to_owned(),
         floor: draw.floor,
@@ -85,7 +101,7 @@ pub(super) fn scenario(row: &Row, seed: u64) -> Scenario {
         tasks,
         reveal: Reveal::Timed,
         duration: None,
-        deployment: Deployment::default(),
+        deployment,
         network: Network::default(),
         partitions: Vec::new(),
         breakdowns: Vec::new(),
@@ -93,6 +109,12 @@ pub(super) fn scenario(row: &Row, seed: u64) -> Scenario {
         settings: Settings::default(),
         notes: Vec::new(),
     }
+}
+
+fn shared_charger((at, number): (Point, u32)) -> Resource {
+    let mut charger = Resource::new(&format!("charger-{number}"), Kind::Charger);
+    charger.stops.push(at.into());
+    charger
 }
 
 struct Draw<'a> {
@@ -162,6 +184,9 @@ impl<'a> Draw<'a> {
         if self.row.has(Extra::Batteries) {
             let level = self.random.random_range(LEVELS.0..LEVELS.1);
             spec.battery = Some(BatterySpec { level, ..BATTERY });
+        }
+        if self.row.has(Extra::ScarceChargers) {
+            spec.battery = Some(LOW_BATTERY);
         }
         if self.row.has(Extra::Abilities) {
             spec.abilities.extend(ability((number - 1) % 3));

@@ -21,6 +21,7 @@ pub(super) struct Record {
     /// For each order of the problem. `None` if it was not done.
     pub(super) work: Vec<Option<Work>>,
     pub(super) metres: f64,
+    pub(super) ran_empty: usize,
 }
 
 /// Sums and means are over the tasks that were done in time. Times are seconds.
@@ -38,6 +39,8 @@ pub(super) struct Figures {
     pub(super) critical_wait: Option<f64>,
     /// The share of the critical tasks with a due time that have not ended by then.
     pub(super) critical_late: Option<f64>,
+    /// The robots whose batteries have run empty.
+    pub(super) ran_empty: usize,
     /// The sums that the weights `flowtime`, `haste` and `tardiness` of an objective put a price on.
     weighted_flowtime: f64,
     hasty_flowtime: f64,
@@ -53,6 +56,7 @@ impl Figures {
         let mut figures = Figures {
             metres: record.metres,
             empty_metres: record.metres,
+            ran_empty: record.ran_empty,
             ..Figures::default()
         };
         let mut critical = Vec::new();

@@ -38,8 +38,8 @@ impl Load {
         }
     }
 
-    pub(super) fn has_overruns(&self) -> bool {
-        matches!(self, Load::Row(row) if row.has(Extra::Overruns))
+    pub(super) fn has(&self, extra: Extra) -> bool {
+        matches!(self, Load::Row(row) if row.has(extra))
     }
 
     /// The floor, chargers, robots and tasks, while nothing goes wrong.

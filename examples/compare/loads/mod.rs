@@ -8,12 +8,12 @@ mod load;
 mod matching;
 mod options;
 mod output;
-mod overruns;
 mod problem;
 mod results;
 mod rows;
 mod simulated;
 mod study;
+mod surprises;
 mod teams;
 mod toml;
 mod work;
@@ -31,7 +31,9 @@ pub(crate) use rows::legend;
 
 use crate::progress::StatusBar;
 use results::Results;
+use rows::Extra;
 use study::Study;
+use surprises::Surprises;
 
 type Error = Box<dyn std::error::Error>;
 
@@ -87,12 +89,13 @@ fn write_scenarios(study: &Study, folder: &Path) -> Result<(), Error> {
             let scenario = load.scenario(*seed)?;
             let (robots, tasks) = (scenario.robots.len(), scenario.tasks.len());
             let path = folder.join(format!("{}-{robots}-{tasks}-{seed}.toml", load.name()));
-            write(&path, &toml::text(&scenario))?;
+            let dead_charger = Surprises::draw(load, &scenario).dead_charger;
+            write(&path, &toml::text(&scenario, dead_charger))?;
             if scenario.floor.map().is_some() {
                 write(&folder.join(toml::MAP_FILE), toml::MAP)?;
             }
             eprintln!("wrote {}", fleet_files::text::printable(&path.to_string_lossy()));
-            if load.has_overruns() {
+            if load.has(Extra::Overruns) {
                 eprintln!("warning: in that file all work ends on time, and all robots can move");
             }
         }

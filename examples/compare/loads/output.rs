@@ -9,7 +9,7 @@ use crate::plot::{Curve, panels};
 /// A column of `--details`: its head, its decimals, and its value in one run.
 type Detail = (&'static str, usize, fn(&Figures) -> Option<f64>);
 
-const DETAILS: [Detail; 10] = [
+const DETAILS: [Detail; 11] = [
     ("done", 1, |run| Some(run.done as f64)),
     ("metres", 0, |run| Some(run.metres)),
     ("empty", 0, |run| Some(run.empty_metres)),
@@ -17,6 +17,7 @@ const DETAILS: [Detail; 10] = [
     ("last end s", 0, |run| Some(run.last_end)),
     ("critical wait s", 1, |run| run.critical_wait),
     ("critical late", 2, |run| run.critical_late),
+    ("ran empty", 1, |run| Some(run.ran_empty as f64)),
     ("kB", 0, |run| run.kilobytes),
     ("CPU s", 2, |run| run.cpu_seconds),
     ("wall s", 2, |run| run.wall_seconds),

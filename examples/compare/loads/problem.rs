@@ -4,7 +4,7 @@ use fleet_core::travel::{Euclidean, GridTravel, Travel};
 use fleet_core::{Load, Place, Robot, Task, UtcTime};
 use fleet_examples::scenario::{Floor, Scenario, TimedTask};
 
-use super::overruns::Overruns;
+use super::surprises::Surprises;
 
 pub(super) fn travel(floor: &Floor) -> Box<dyn Travel> {
     match floor.map() {
@@ -32,18 +32,22 @@ pub(super) struct Problem<'a> {
     pub(super) robots: Vec<&'a Robot>,
     /// In the order of submission.
     pub(super) orders: Vec<Order<'a>>,
-    pub(super) overruns: Overruns,
+    pub(super) surprises: Surprises,
     chargers: Vec<Place>,
+    /// The chargers that take one robot at a time.
+    pub(super) shared_chargers: Vec<Place>,
     travel: Box<dyn Travel>,
 }
 
 impl<'a> Problem<'a> {
     pub(super) fn new(scenario: &'a Scenario) -> Self {
+        let resources = &scenario.deployment.config.resources;
         let mut problem = Problem {
             robots: scenario.robots.iter().map(|named| &named.robot).collect(),
             orders: Vec::new(),
-            overruns: Overruns::default(),
+            surprises: Surprises::default(),
             chargers: scenario.chargers.iter().copied().map(Place::Point).collect(),
+            shared_chargers: resources.iter().map(|charger| charger.stops[0]).collect(),
             travel: travel(&scenario.floor),
         };
         problem.orders = scenario.tasks.iter().map(|timed| problem.order(timed)).collect();
@@ -51,11 +55,11 @@ impl<'a> Problem<'a> {
         problem
     }
 
-    pub(super) fn add_overruns(&mut self, overruns: Overruns) {
+    pub(super) fn add_surprises(&mut self, surprises: Surprises) {
         for order in &mut self.orders {
-            order.service += overruns.seconds(order.task);
+            order.service += surprises.seconds(order.task);
         }
-        self.overruns = overruns;
+        self.surprises = surprises;
     }
 
     fn order(&mut self, timed: &'a TimedTask) -> Order<'a> {
@@ -85,7 +89,7 @@ impl<'a> Problem<'a> {
 
     /// The nearest charger that there is a way to, and the metres to it.
     pub(super) fn charger(&mut self, from: Place) -> Option<(Place, f64)> {
-        let ways = self.chargers.iter();
+        let ways = self.chargers.iter().chain(&self.shared_chargers);
         let ways = ways.filter_map(|to| Some((*to, self.travel.distance(from, *to)?)));
         ways.min_by(|a, b| a.1.total_cmp(&b.1))
     }

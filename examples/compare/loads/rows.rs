@@ -1,7 +1,9 @@
 //! The loads that come with the program.
 
 use Arrivals::{Stream, Wave};
-use Extra::{Abilities, Batteries, Deadlines, DueTimes, Overruns, Priorities, Teams, Visits, Warehouse};
+use Extra::{
+    Abilities, Batteries, Deadlines, DueTimes, Overruns, Priorities, ScarceChargers, Teams, Visits, Warehouse,
+};
 use Places::{Clustered, Even, Stations};
 
 /// When tasks come.
@@ -33,6 +35,7 @@ pub(super) enum Extra {
     Batteries,
     Abilities,
     Overruns,
+    ScarceChargers,
     Teams,
 }
 
@@ -66,7 +69,7 @@ const fn row(
 
 pub(super) const WAVE: Row = row("wave", (30, 50), Wave, Even, &[]);
 
-pub(super) const ROWS: [Row; 24] = [
+pub(super) const ROWS: [Row; 25] = [
     row("calm", (10, 12), Stream(0.4), Even, &[]),
     row("busy", (10, 20), Stream(0.7), Even, &[]),
     row("overload", (10, 20), Stream(1.3), Even, &[Priorities]),
@@ -80,6 +83,7 @@ pub(super) const ROWS: [Row; 24] = [
     row("batteries", (8, 20), Stream(0.5), Even, &[Batteries]),
     row("abilities", (9, 15), Stream(0.6), Even, &[Abilities]),
     row("overruns", (10, 20), Stream(0.35), Even, &[Overruns]),
+    row("chargers", (10, 40), Stream(0.3), Even, &[ScarceChargers]),
     row("wave-10", (12, 10), Wave, Even, &[]),
     row("wave-visits", (8, 25), Wave, Even, &[Visits]),
     row("wave-clusters", (8, 25), Wave, Clustered, &[Priorities]),
@@ -117,6 +121,7 @@ impl Row {
             Batteries => "batteries",
             Abilities => "mixed abilities",
             Overruns => "work that overruns, a robot that cannot move, critical orders with due times",
+            ScarceChargers => "low batteries, three chargers for one robot each, one of them dead",
             Teams => "5 to 50 s each, by teams of 1 to 4 out of 5 kinds of robots",
         });
         let words: Vec<&str> = [arrivals.as_str(), places].into_iter().chain(extras).collect();

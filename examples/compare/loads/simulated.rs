@@ -19,7 +19,7 @@ const PATIENCE: Duration = Duration::from_secs(3_600);
 pub(super) fn run(setup: Setup, problem: &Problem<'_>, stop: &AtomicBool) -> Result<Option<Figures>, String> {
     let (began, cpu) = (Instant::now(), cpu_seconds());
     let mut sim = Sim::new(setup).map_err(|error| error.to_string())?;
-    problem.overruns.apply(&mut sim);
+    problem.surprises.apply(&mut sim);
     let mut seen = Seen::default();
     while !sim.is_over() {
         let until = match sim.coming() {
@@ -41,6 +41,10 @@ pub(super) fn run(setup: Setup, problem: &Problem<'_>, stop: &AtomicBool) -> Res
     let record = Record {
         work: problem.orders.iter().map(work).collect(),
         metres: sim.robots().map(|robot| robot.metres).sum(),
+        ran_empty: sim
+            .robots()
+            .filter(|robot| robot.charge == Some(0.0) || !robot.up)
+            .count(),
     };
     let mut figures = Figures::new(problem, &record);
     figures.kilobytes = Some(seen.bytes as f64 / 1e3);

@@ -24,6 +24,7 @@ pub(super) fn run(problem: &mut Problem<'_>, delay: f64) -> Record {
     let mut record = Record {
         work: vec![None; orders.len()],
         metres: 0.0,
+        ran_empty: 0,
     };
     loop {
         let crews = teams.iter().enumerate();

@@ -1,5 +1,6 @@
 //! A drawn load as a scenario file for `simulate`.
 
+use fleet_core::resource::Resource;
 use fleet_core::sim::Faults;
 use fleet_core::{Abilities, BatterySpec, Place, Point};
 use fleet_examples::scenario::{Floor, NamedRobot, Scenario, TimedTask};
@@ -8,7 +9,7 @@ use fleet_examples::scenario::{Floor, NamedRobot, Scenario, TimedTask};
 pub(super) const MAP_FILE: &str = "warehouse.map";
 pub(super) const MAP: &str = include_str!("../../scenarios/warehouse.map");
 
-pub(super) fn text(scenario: &Scenario) -> String {
+pub(super) fn text(scenario: &Scenario, dead_charger: Option<Place>) -> String {
     let (chargers, delays) = (scenario.chargers.iter().copied(), Faults::default());
     let floor = match scenario.floor {
         Floor::Map(_) => format!("map = {MAP_FILE:?}"),
@@ -22,12 +23,21 @@ pub(super) fn text(scenario: &Scenario) -> String {
         delays.delay_min.as_secs_f64(),
         delays.delay_max.as_secs_f64(),
     );
-    let tables = scenario
-        .robots
-        .iter()
-        .map(robot)
+    let dead_charger =
+        dead_charger.map(|at| format!("[[dead_charger]]\ncharger = {}\n", points(at.point().into_iter())));
+    let tables = (scenario.deployment.config.resources.iter().map(shared_charger))
+        .chain(dead_charger)
+        .chain(scenario.robots.iter().map(robot))
         .chain(scenario.tasks.iter().map(task));
     [head].into_iter().chain(tables).collect::<Vec<_>>().join("\n")
+}
+
+fn shared_charger(charger: &Resource) -> String {
+    let stops = points(charger.stops.iter().copied().filter_map(Place::point));
+    format!(
+        "[[resources]]\nname = {:?}\nkind = \"charger\"\nstops = [{stops}]\n",
+        charger.name
+    )
 }
 
 fn robot(NamedRobot { name, robot }: &NamedRobot) -> String {

@@ -8,9 +8,9 @@ use fleet_examples::program::in_parallel;
 use super::baseline::{self, Dispatcher};
 use super::bound::Bound;
 use super::figures::Figures;
-use super::overruns::Overruns;
 use super::problem::Problem;
 use super::study::Study;
+use super::surprises::Surprises;
 use super::{simulated, teams};
 
 /// One thing to run. Loads, objectives and strategies go by their numbers in the study.
@@ -86,9 +86,7 @@ pub(super) fn run(
 fn run_piece(study: &Study, piece: Piece, stop: &AtomicBool) -> Result<Option<Done>, String> {
     let scenario = study.loads[piece.load].scenario(piece.seed)?;
     let mut problem = Problem::new(&scenario);
-    if study.loads[piece.load].has_overruns() {
-        problem.add_overruns(Overruns::draw(&scenario));
-    }
+    problem.add_surprises(Surprises::draw(&study.loads[piece.load], &scenario));
     if let Some((objective, strategy)) = piece.fleet {
         let setup = study.setup(
             &scenario,
