@@ -1,6 +1,7 @@
 //! The program itself: what it prints and writes, what it refuses, and that it gives the same run again.
 
 mod alone;
+mod appointments;
 mod cores;
 mod energy;
 mod events;

@@ -4,6 +4,7 @@ mod blocked;
 mod braking;
 mod check;
 mod faults;
+mod progress;
 mod protocol;
 pub(crate) mod vehicle;
 mod walker;
