@@ -27,6 +27,8 @@ use crate::time::{Time, UtcTime};
 const TEAMS: u64 = 0x7465_616d_7465_616d;
 /// Sets apart what names and actions are drawn from.
 const ACTIONS: u64 = 0x6163_7469_6f6e_7321;
+/// Sets apart what interruptions are drawn from.
+const INTERRUPTIONS: u64 = 0x6272_6561_6b6f_6666;
 /// Sets apart what the limit of frames is drawn from.
 const FRAMES: u64 = 0x6672_616d_6573_2121;
 
@@ -125,6 +127,7 @@ impl Storm {
             storm.draw_teams();
         }
         storm.draw_actions();
+        storm.draw_interruptions();
         storm.draw_frame_limit();
         storm
     }
@@ -185,6 +188,18 @@ impl Storm {
                     *task = changed.expect("within the limits");
                 }
             }
+        }
+    }
+
+    /// In a quarter of the storms, more urgent tasks may interrupt some stops of the tasks without a team.
+    fn draw_interruptions(&mut self) {
+        let mut random = Random::new(self.seed ^ INTERRUPTIONS);
+        if random.below(4) > 0 {
+            return;
+        }
+        for (_, task) in self.tasks.iter_mut().filter(|(_, task)| task.team().is_empty()) {
+            let stops = random.below(task.stops().len() as u32 + 1) as usize;
+            *task = task.clone().interruptible(stops).expect("it has no team");
         }
     }
 

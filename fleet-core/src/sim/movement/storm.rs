@@ -453,6 +453,7 @@ fn move_places(storm: &mut Storm, place: &mut impl FnMut() -> Point) {
         spec.stops.iter_mut().for_each(|stop| stop.place = place().into());
         let with = |task: Task, (stop, action): (usize, &Action)| task.with_action(stop, action.clone());
         let moved = Task::new(spec).and_then(|moved| task.actions().try_fold(moved, with));
+        let moved = moved.and_then(|moved| moved.interruptible(task.interruptible_stops()));
         *task = moved.expect("valid");
     }
     let config = &mut storm.config;
