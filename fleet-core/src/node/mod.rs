@@ -312,6 +312,7 @@ impl Node {
             parts.halts.retire(self.id.robot(), &parts.store);
         }
         self.recover_settings();
+        self.mark_lost_if_only_halted(&mut entries);
         self.remembers = !entries.is_empty();
         if let Some(robot) = &mut self.robot
             && robot.recover(&entries, self.extensions.halts.table.covers(self.id.robot()))

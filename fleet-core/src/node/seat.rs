@@ -136,6 +136,15 @@ impl Node {
         self.extensions.rotation.edition = Some(edition);
     }
 
+    /// A witness with an empty journal takes halts while it waits to be let in. After a restart, those `entries` must not pass
+    /// for a memory of what it has promised.
+    pub(super) fn mark_lost_if_only_halted(&self, entries: &mut Vec<Entry>) {
+        let has_peers = self.config.is_witness(self.id) && self.config.quorum().all().len() > 1;
+        if has_peers && !entries.is_empty() && entries.iter().all(|entry| matches!(entry, Entry::Halt(_))) {
+            entries.push(Entry::Lost);
+        }
+    }
+
     fn take_seat(&mut self, is_newcomer: bool) {
         let mut config = self.config.clone();
         config.strategy = self.regime.strategy;

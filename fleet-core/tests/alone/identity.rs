@@ -233,6 +233,34 @@ fn a_halt_that_an_empty_witness_takes_while_it_waits_reaches_the_fleet() {
 }
 
 #[test]
+fn empty_witnesses_that_restart_after_a_halt_begin_no_second_fleet() {
+    let mut fleet = founded(4);
+    fleet.is_linked = Box::new(|from, to| (from <= 2) == (to <= 2));
+    for k in [1, 2] {
+        fleet.wipe(k);
+        fleet.start(k);
+    }
+    for k in [1, 2] {
+        let robot = [RobotId::from_u128(k)];
+        for (key, command) in [
+            (1, Command::Halt(Halt::of_robots(robot))),
+            (2, Command::Resume(Resume::robots(robot))),
+        ] {
+            let (now, mut order) = (fleet.now, Order::new(key, command));
+            order.is_fresh = true;
+            fleet.node(k).give_order(now, &order, &mut Euclidean);
+            fleet.run(1);
+        }
+    }
+    fleet.run(2);
+    (1..=2).for_each(|k| fleet.start(k));
+    fleet.run(30);
+    for k in [1, 2] {
+        assert_eq!(fleet.node(k).kept_out(), Some(&Outside::NotFounded));
+    }
+}
+
+#[test]
 fn two_empty_disks_during_a_change_are_restored_by_the_old_set() {
     let mut fleet = founded(5);
     halt_site(&mut fleet, 1);

@@ -37,9 +37,10 @@ impl Node {
     /// [founds](crate::orders::Command::Found) one. A node whose journal has a fleet goes on with that fleet.
     pub fn require_founding(&mut self) {
         self.note(|| Input::RequireFounding);
+        let is_empty = !self.remembers || self.lacks_memory();
         let lineage = &mut self.extensions.lineage;
         (lineage.requires_founding, lineage.next) = (true, Some(Time::ZERO));
-        if lineage.identity.is_none() && !self.remembers && self.extensions.rotation.edition.is_none() {
+        if lineage.identity.is_none() && is_empty && self.extensions.rotation.edition.is_none() {
             (self.gate.inside, self.gate.is_barred) = (false, true);
         }
     }
