@@ -3,16 +3,19 @@
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::cmp::Reverse;
+use core::time::Duration;
 
 use super::super::backlog::{Backlog, Class, Entry};
 use crate::ids::{RobotId, TaskId};
-use crate::sorted::{Sort, SortedMap, SortedSet};
+use crate::sorted::{Sort, SortedMap};
 use crate::standing::Urgency;
 use crate::task::Task;
 use crate::time::UtcTime;
 
 /// At most this many single tasks join the teams. The routes are better at planning many.
 const SINGLES: usize = 32;
+/// Tasks that are submitted within this time count as equally old.
+const TOGETHER: Duration = Duration::from_secs(2);
 
 /// What the sequence is to go on from.
 #[derive(Clone, Default)]
@@ -61,10 +64,15 @@ fn name_of(task: &Task, is_bound: bool) -> TaskId {
 /// Returns the teams, the first last.
 ///
 /// Single tasks take the robots that teams need, so those of the same class join as teams of one, unless they are many.
+/// Those that came after the teams do not, because a stream of them could pass a team again and again.
 pub(super) fn teams(backlog: &Backlog, earlier: &Earlier) -> Vec<Waiting> {
     let places: SortedMap<TaskId, usize> = earlier.order.iter().copied().zip(0..).collect();
     let bound = || backlog.entries.iter().filter(|entry| entry.one.bound);
-    let classes: SortedSet<Class> = bound().map(|entry| entry.class).collect();
+    let mut latest = SortedMap::<Class, UtcTime>::new();
+    for entry in bound() {
+        let since = latest.entry(entry.class).or_insert(entry.one.standing.since);
+        *since = entry.one.standing.since.max(*since);
+    }
     let mut room = bound().count().min(SINGLES);
     let (mut teams, mut numbers) = (Vec::<Waiting>::new(), SortedMap::new());
     let mut number_of = |name: TaskId, teams: &mut Vec<Waiting>| {
@@ -91,7 +99,8 @@ pub(super) fn teams(backlog: &Backlog, earlier: &Earlier) -> Vec<Waiting> {
         let is_promised = earlier.promised.contains_key(&task.id());
         // The rest of a team that has begun is late already, and a deadline may leave no time to wait for a turn.
         let is_plain = task.team().is_empty() && task.deadline().is_none() && !task.is_for_later(backlog.now);
-        let joins = room > 0 && classes.contains(&entry.class);
+        let is_no_later = |team: &UtcTime| entry.one.standing.since <= *team + TOGETHER;
+        let joins = room > 0 && latest.get(&entry.class).is_some_and(is_no_later);
         if !(is_bound || (is_plain && (joins || is_promised || places.contains_key(&task.id())))) {
             continue;
         }
