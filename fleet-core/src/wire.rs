@@ -125,7 +125,7 @@ pub(crate) fn decode_with_results(
 pub(crate) fn extension(frame: &[u8]) -> Option<u8> {
     match frame {
         [VERSION, DETAILED, ..] => None,
-        [VERSION, kind @ (64..=66 | 68 | 71..=87), ..] => Some(*kind),
+        [VERSION, kind @ (64..=66 | 68 | 71..=87 | 89), ..] => Some(*kind),
         _ => None,
     }
 }

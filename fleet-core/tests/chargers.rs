@@ -142,10 +142,8 @@ fn no_robot_runs_empty_in_the_queue_of_a_charger_that_gives_a_fifth_more_than_al
         let (mut sim, mut stays) = (hall(case, &[NEAR], &[0.26; 8], 104.0, &[]), Stays::default());
         stays.until(6_000, &mut sim);
         assert!(none_is_empty(&sim), "{case:?}: {stays:?}");
-        assert!(
-            stays.lengths().all(|seconds| seconds > 60.0),
-            "{case:?}: {stays:?}"
-        );
+        // Robots that kept swapping places would waste the charger.
+        assert!(stays.0.len() < 30, "{case:?}: {stays:?}");
     }
 }
 

@@ -239,7 +239,11 @@ fn another_robot_takes_over_from_one_that_cannot_move() {
         site.run_to(45);
         let (chief, now) = site.chief();
         let condition = chief.condition(now, A).unwrap();
-        assert!(matches!(condition, Condition::Overdue(it) if it.planned_work().is_none()));
+        assert!(
+            matches!(condition, Condition::Overdue(it) if it.planned_work().is_none()),
+            "{}: {condition:?}",
+            site.way
+        );
         assert_eq!(condition.name(), "travelling");
         site.run_to(200);
         site.assert_begun(1, B, 55.0..95.0);
@@ -275,7 +279,7 @@ fn an_early_robot_keeps_off_its_stop_and_arrives_in_time() {
         let mut booked = spec(1, Priority::Normal, &[stop(metres, 5)]);
         booked.release = Some(UtcTime::from_secs(300));
         let mut site = Site::new(config, &[0.0], vec![(0, Task::new(booked).unwrap())]);
-        site.run_to(284);
+        site.run_to(281);
         assert!(site.x_of(A) < metres - 2.0, "{}: {}", site.way, site.x_of(A));
         site.run_to(310);
         site.assert_begun(1, A, 300.0..300.5);

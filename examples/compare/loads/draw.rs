@@ -34,7 +34,7 @@ const ALLOWED: (f64, f64) = (90.0, 300.0);
 const ALLOWED_IN_WAVE: f64 = 50.0;
 /// Among overruns, every fifth task is critical, and is due this many seconds after its submission.
 const CRITICAL_EVERY: u128 = 5;
-const ALLOWED_CRITICAL: f64 = 150.0;
+const ALLOWED_CRITICAL: f64 = 90.0;
 /// The priorities of twenty tasks.
 const PRIORITIES: [(Priority, usize); 4] = [
     (Priority::Low, 4),

@@ -82,7 +82,7 @@ pub(super) const ROWS: [Row; 25] = [
     row("deadlines", (10, 15), Stream(0.8), Even, &[Deadlines]),
     row("batteries", (8, 20), Stream(0.5), Even, &[Batteries]),
     row("abilities", (9, 15), Stream(0.6), Even, &[Abilities]),
-    row("overruns", (10, 20), Stream(0.35), Even, &[Overruns]),
+    row("overruns", (10, 30), Stream(0.05), Stations, &[Visits, Overruns]),
     row("chargers", (10, 40), Stream(0.3), Even, &[ScarceChargers]),
     row("wave-10", (12, 10), Wave, Even, &[]),
     row("wave-visits", (8, 25), Wave, Even, &[Visits]),

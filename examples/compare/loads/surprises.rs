@@ -60,7 +60,7 @@ impl Surprises {
 
     pub(super) fn apply(&self, sim: &mut Sim) {
         let truth = Arc::new(self.clone());
-        for robot in Vec::from_iter(sim.robots().map(|robot| robot.id)) {
+        for robot in Vec::from_iter(sim.robots().map(|totals| totals.robot)) {
             sim.slow_down(robot, truth.clone());
         }
         if let Some(robot) = self.immobile {

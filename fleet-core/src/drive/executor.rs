@@ -525,8 +525,9 @@ impl<B: Body> Executor<B> {
             Some(way) => self.trip.take_way(now, (way, &reply), goal, machine),
             None => self.trip.take_move(now, (answer, &reply), goal, machine),
         };
-        // The next step tells the leader that the robot cannot make way now.
-        self.course.set_stale(matches!(next, Next::Begin));
+        // The next step tells the leader that the robot cannot make way now, or tells the node that the body has set out.
+        self.course
+            .set_stale(matches!(next, Next::Begin | Next::Stage(Stage::Drive { .. })));
         self.go_on(now, next, node);
     }
 

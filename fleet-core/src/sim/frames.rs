@@ -6,7 +6,7 @@ use serde::de::DeserializeOwned;
 
 use crate::ledger::change::{self, ChangeMessage};
 use crate::ledger::commitment::{self, CommitmentMessage};
-use crate::message::Message;
+use crate::message::{Message, progress};
 use crate::node::link::pieces;
 use crate::node::{charge, halts, handover, identity, observer, requests, succession};
 use crate::wire::{self, FrameError};
@@ -33,6 +33,7 @@ pub fn describe_frame(frame: &[u8]) -> String {
         Some(succession::KIND) => extension::<succession::SuccessionMessage>(frame),
         Some(requests::KIND) => extension::<requests::RequestMessage>(frame),
         Some(observer::KIND) => extension::<observer::ObserverMessage>(frame),
+        Some(progress::KIND) => extension::<progress::ProgressMessage>(frame),
         Some(pieces::KIND) => Ok("a piece of a longer message".into()),
         Some(kind) => Ok(format!("a frame of kind {kind}")),
         None => wire::decode(frame, usize::MAX).map(message),

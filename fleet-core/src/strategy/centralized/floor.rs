@@ -18,7 +18,7 @@ use crate::waiting::Waiting;
 /// its way is free, and as the nearest robot it would get the task back at once.
 const LEFT_TO_OTHERS: Duration = Duration::from_secs(120);
 /// After this many robots, the next keeps the task. Otherwise one that no robot gets on with would never fail.
-const HAND_ONS: u32 = 3;
+const HAND_ONS: usize = 3;
 
 /// Empty at a witness that does not lead. Without traffic control, it has only the tasks that robots leave to others.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
@@ -35,8 +35,8 @@ pub(super) struct Floor {
     stuck: SortedSet<RobotId>,
     /// The tasks that each robot leaves to others, and until when.
     handed_on: SortedMap<RobotId, SortedMap<TaskId, Time>>,
-    /// How often each task was left to others.
-    hand_ons: SortedMap<TaskId, u32>,
+    /// The robots that have left each task to others.
+    hand_ons: SortedMap<TaskId, SortedSet<RobotId>>,
     /// The tasks that no robot can get to. They are not offered.
     cut_off: SortedSet<TaskId>,
     /// For a task, the robots that are too large for its way or may not enter a zone on it, each with the first such stop.
@@ -108,17 +108,11 @@ impl Floor {
             !tasks.is_empty()
         });
         for (robot, task) in tasks {
-            let count = self.hand_ons.entry(*task).or_default();
-            let is_new = !self
-                .handed_on
-                .get(robot)
-                .is_some_and(|own| own.contains_key(task));
-            if !is_new || *count < HAND_ONS {
-                self.handed_on
-                    .entry(*robot)
-                    .or_default()
-                    .insert(*task, now + LEFT_TO_OTHERS);
-                (*count, is_news) = (*count + u32::from(is_new), is_news || is_new);
+            let before = self.hand_ons.entry(*task).or_default();
+            if before.len() < HAND_ONS || before.contains(robot) {
+                before.insert(*robot);
+                let own = self.handed_on.entry(*robot).or_default();
+                is_news |= own.insert(*task, now + LEFT_TO_OTHERS).is_none();
             }
         }
         is_news

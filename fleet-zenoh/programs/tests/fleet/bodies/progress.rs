@@ -10,7 +10,8 @@ const STRATEGIES: [&str; 3] = ["centralized", "distributed", "hybrid"];
 /// Starts the robot `name` at `x`. Its body writes each task that it begins to the file `name`.
 fn start(fleet: &Fleet, name: &str, x: &str) -> Option<(Process, Process, SocketPath)> {
     let mut body = python("tests/bodies/waiter.py")?;
-    let socket = SocketPath::new(&format!("{}-{name}", fleet.name));
+    let test = fleet.folder.file_name()?.to_string_lossy();
+    let socket = SocketPath::new(&format!("{test}-{name}"));
     let robot = start_robot(fleet, name, Some(&socket), &[]);
     body.arg(x).env("FLEET_BODY_SOCKET", &socket.0);
     let body = body.stdout(appended(&fleet.folder.join(name))).spawn();
