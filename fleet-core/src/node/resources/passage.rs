@@ -7,7 +7,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::context::Context;
-use crate::movement::{Path, Way, reaches};
+use crate::movement::{Path, Way, nearest_on, reaches};
 use crate::node::Parts;
 use crate::place::Point;
 use crate::resource::{Kind, Need, Purpose, Resource};
@@ -58,13 +58,22 @@ impl Parts<'_> {
             .unwrap_or_default();
 
         // What each line needs, or the stop once the robot is there.
-        let needs = match &way {
+        let mut needs = match &way {
             Way::Drive(path) => lines(path)
                 .map(|ends| &crossed(resources, ends[0]) | &crossed(resources, ends[1]))
                 .collect(),
             Way::Arrived => alloc::vec![&at_stop | &around],
             _ => Vec::new(),
         };
+        // A robot that has stopped on a line does not ask again for what is behind it. The robot that is in there now may be
+        // waiting for this one to move on.
+        if let (Way::Drive(path), Some(here), Some(first)) = (&way, here.point(), needs.first_mut())
+            && !path.by_lift
+        {
+            let line = [path.from, path.points[0]];
+            let ahead = crossed(resources, [nearest_on(line, here), line[1]]);
+            first.retain(|name| held.contains(name) || ahead.contains(name) || around.contains(name));
+        }
         let is_held = |names: &&Names<'_>| names.iter().all(|name| held.contains(name));
         let free = needs.iter().take_while(is_held).count();
         if let Some(next) = needs.first().filter(|_| free == 0) {
