@@ -2,6 +2,7 @@
 
 use fleet_core::halt::{Halt, Resume};
 use fleet_core::ledger::Entry;
+use fleet_core::membership::HaltState;
 use fleet_core::orders::{Command, Order, Outcome, Stage};
 use fleet_core::output::Outside;
 use fleet_core::{Euclidean, Event, Phase, RobotId, Succession, TaskId};
@@ -401,4 +402,19 @@ fn the_laptop_hears_a_robot_that_comes_back_with_an_empty_folder_after_a_night()
     fleet.run(40);
     assert_eq!(fleet.node(LAPTOP).members().filter(|it| it.is_alive()).count(), 4);
     assert_eq!(fleet.node(LAPTOP).silent_witnesses().count(), 0);
+}
+
+#[test]
+fn a_laptop_that_has_missed_the_end_of_a_halt_does_not_show_robots_as_resuming_for_ever() {
+    let mut fleet = founded(4);
+    halt_site(&mut fleet, 1);
+    fleet.run(5);
+    fleet.is_linked = Box::new(|from, to| from != LAPTOP && to != LAPTOP);
+    end_halts(&mut fleet, 1);
+    fleet.run(1);
+    fleet.is_linked = Box::new(|_, _| true);
+    fleet.run(10);
+    for robot in (1..=4).map(RobotId::from_u128) {
+        assert_eq!(fleet.node(LAPTOP).halt_of(robot), HaltState::Free);
+    }
 }

@@ -14,9 +14,14 @@ use crate::store;
 use crate::strategy::Coverage;
 use crate::time::Time;
 
+/// A halted robot repeats its report once a heartbeat. One that is heard this often without a report is not halted.
+const UNREPEATED: u8 = 4;
+
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Robots {
     reports: SortedMap<RobotId, Report>,
+    /// At an observer: how often each robot with a report was heard since.
+    unrepeated: SortedMap<RobotId, u8>,
     /// When to send again what robots have not reported.
     pub(super) next: Option<Time>,
 }
@@ -32,6 +37,21 @@ impl Robots {
             ended: ended.collect(),
         };
         (!cover.ended.is_empty() || !self.has_all(robot, table)).then_some(cover)
+    }
+
+    /// Notes that `robot` is heard. Returns whether its last report is dropped for that.
+    fn drop_if_unrepeated(&mut self, robot: RobotId) -> bool {
+        if !self.reports.contains_key(&robot) {
+            return false;
+        }
+        let times = self.unrepeated.entry(robot).or_default();
+        *times += 1;
+        let is_stale = *times >= UNREPEATED;
+        if is_stale {
+            self.unrepeated.remove(&robot);
+            self.reports.remove(&robot);
+        }
+        is_stale
     }
 
     fn has_all(&self, robot: RobotId, table: &Table) -> bool {
@@ -74,7 +94,9 @@ impl Parts<'_> {
         if reports.get(&robot).is_some_and(|report| report.stamp.0 < boot) {
             reports.remove(&robot);
         }
-        if !halts.table.is_empty() {
+        // A robot reports only once that it is free, and an observer that has missed the report cannot ask for it.
+        let is_stale = self.extensions.observer.is_some() && halts.robots.drop_if_unrepeated(robot);
+        if is_stale || !halts.table.is_empty() {
             self.cover(robot, true, cx);
         }
     }
@@ -127,6 +149,7 @@ impl Parts<'_> {
                 .adopt(told.id, told.is_locked, robot, store::room(cx.config));
         }
         reports.insert(robot, report);
+        halts.robots.unrepeated.remove(&robot);
         // An answer to each report would go to and fro while the robot knows of an end that this witness has missed.
         self.cover(robot, false, cx);
     }
