@@ -29,7 +29,7 @@ const LOWEST_LIMIT: f64 = 0.5;
 /// A faulty charger is tried again after this pause, which doubles this often while the charger stays faulty.
 const FIRST_PAUSE: Duration = Duration::from_secs(300);
 const DOUBLINGS: u32 = 3;
-/// A robot that has not come back to a faulty charger for this long forgets the fault.
+/// A robot that has not come back to a faulty charger for this long forgets the fault. It forgets a limit as soon.
 const MEMORY: Duration = Duration::from_secs(7_200);
 /// A robot keeps its charger until it has gained this much or has charged for `LONG_TURN`, and for `SHORT_TURN` in any
 /// case. Each change of robots leaves the charger unused.
@@ -42,8 +42,8 @@ pub(super) struct ChargeWatch {
     patience: Option<Duration>,
     visit: Option<Visit>,
     faults: SortedMap<Place, Fault>,
-    /// The level above which the battery takes nothing, and the charger that has shown that.
-    limit: Option<(OrderedFloat<f64>, Place)>,
+    /// The level above which the battery takes nothing, and which charger has shown that, and when.
+    limit: Option<(OrderedFloat<f64>, Place, Time)>,
 }
 
 /// The charge that the body takes now.
@@ -97,6 +97,7 @@ impl ChargeWatch {
     /// Follows the `level` of the battery. A rise clears the charger, and may lift the limit of the battery.
     pub(super) fn follow(&mut self, level: f64, now: Time) {
         self.faults.retain(|_, fault| now < fault.retry + MEMORY);
+        self.limit.take_if(|(.., seen)| now >= *seen + MEMORY);
         let Some(visit) = self
             .visit
             .as_mut()
@@ -108,7 +109,7 @@ impl ChargeWatch {
         visit.risen = (now, level.into());
         if visit.gain() >= NOISE {
             self.faults.remove(&visit.at);
-            self.limit.take_if(|(limit, _)| level > limit.0 + NOISE);
+            self.limit.take_if(|(limit, ..)| level > limit.0 + NOISE);
         }
     }
 
@@ -141,7 +142,7 @@ impl ChargeWatch {
         if level >= config.charge_below.0 && (was_expected || has_filled) {
             // A body may stop just short of what it was asked for, and go further when it is asked for more.
             if level + NOISE < target || target >= 1.0 {
-                self.limit = Some((level.into(), visit.at));
+                self.limit = Some((level.into(), visit.at, now));
             }
             return true;
         }
@@ -161,7 +162,7 @@ impl ChargeWatch {
 
     /// The highest level that the battery takes, as far as the robot knows.
     pub(super) fn limit(&self) -> f64 {
-        self.limit.map_or(f64::INFINITY, |(level, _)| level.0)
+        self.limit.map_or(f64::INFINITY, |(level, ..)| level.0)
     }
 
     pub(super) fn is_faulty(&self, charger: Place) -> bool {
@@ -186,8 +187,8 @@ impl ChargeWatch {
         });
         let limit = self
             .limit
-            .filter(|(level, _)| level.0 + NOISE < config.charge_to.0);
-        let limit = limit.map(|(level, at)| {
+            .filter(|(level, ..)| level.0 + NOISE < config.charge_to.0);
+        let limit = limit.map(|(level, at, _)| {
             let (charger, percent) = (name(at, config), 100.0 * level.0);
             format!(
                 "the battery took no more than {percent:.0} % at {charger}: check both, or lower charge_to"

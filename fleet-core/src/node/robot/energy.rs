@@ -2,6 +2,7 @@
 
 use super::charging::{Want, is_worthwhile};
 use super::service::Service;
+use super::tasks::Held;
 use super::work::Work;
 use crate::context::Context;
 use crate::message::{Activity, Forfeit};
@@ -30,7 +31,7 @@ pub(super) fn charge_for(job: &Job, work: &mut Work, cx: &mut Context<'_>) -> bo
     let want = match reach.lasts(here, &trip, &mut cx.travel) {
         // Its tasks for later have the charge.
         true => is_worthwhile(work.charge(), cx.config).then(Want::default),
-        false => refill(&reach, here, &trip, work, cx),
+        false => refill(&reach, here, &trip, work.charging().watch().limit(), cx),
     };
     want.map(|want| work.want_charge(want)).is_some()
 }
@@ -69,16 +70,20 @@ fn make_do(work: &mut Work, drives: bool, cx: &mut Context<'_>) -> bool {
         return true;
     }
     let (schedule, here) = (work.plan().schedule(), work.robot().pose().place);
+    // The limit may have been a charger's fault, so it is no reason to give up a task that the robot has begun.
+    let limit = match work.tasks().iter().any(Held::has_begun) {
+        true => f64::INFINITY,
+        false => work.charging().watch().limit(),
+    };
     let want = match schedule.reach().zip(schedule.trip()) {
-        Some((reach, trip)) => refill(&reach, here, &trip, work, cx),
+        Some((reach, trip)) => refill(&reach, here, &trip, limit, cx),
         None => Some(Want::default()),
     };
     want.map(|want| work.leave_to_charge(want, cx)).is_some()
 }
 
 /// The next charge on the way to `trip`. Holdups can make a charger seem the nearest that the battery does not last to.
-fn refill(reach: &Reach<'_>, here: Place, trip: &Trip, work: &Work, cx: &mut Context<'_>) -> Option<Want> {
-    let limit = work.charging().watch().limit();
+fn refill(reach: &Reach<'_>, here: Place, trip: &Trip, limit: f64, cx: &mut Context<'_>) -> Option<Want> {
     let mut refill = reach
         .refill(here, trip, &mut cx.travel)
         .filter(|refill| refill.level <= limit)?;
