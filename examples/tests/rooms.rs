@@ -84,7 +84,7 @@ const LAYERS: &[(&str, &[&str])] = &[
     (
         "fleet-core/vda5050/src",
         &[
-            "dialect ids json message",
+            "dialect ids json message mode",
             "factsheet state write",
             "actions layout link",
             "orders trouble",

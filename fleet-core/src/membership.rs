@@ -233,7 +233,7 @@ impl Members {
             if !restarted {
                 return Some(if is_same { Arrival::Same } else { Arrival::Changed });
             }
-            (member.ask, member.alive) = (0, false);
+            (member.ask, member.alive, member.overdue) = (0, false, (0, None));
             return Some(Arrival::Restarted);
         }
         if !self.has_room_for(id, limit) {

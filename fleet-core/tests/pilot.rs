@@ -432,7 +432,7 @@ fn a_robot_waits_for_the_release_by_the_calendar_that_it_is_given() {
     let mut spec = task(1, &[1.0]);
     spec.release = Some(utc(Time::from_secs(30)));
     site.submit(spec);
-    site.wait(20);
+    site.wait(27);
     assert_eq!(site.robots[0].pilot.standstill(), Some(Standstill::Release));
     site.until("it works", |site| site.cart(0).works());
     assert!((30.0..30.3).contains(&site.now.as_secs_f64()), "{:?}", site.now);
@@ -457,7 +457,10 @@ fn the_robots_of_a_team_begin_together() {
 fn a_task_that_one_body_cannot_do_goes_to_another() {
     let mut site = Site::new(config(), [Cart::at(0.0), Cart::at(9.0)]);
     site.cart_mut(0).is_stuck = true;
-    site.submit(task(1, &[1.0]));
+    // A more urgent task would go to the other robot before the body has given up.
+    let mut spec = task(1, &[1.0]);
+    spec.priority = fleet_core::Priority::Low;
+    site.submit(spec);
     site.until("the task is done", |site| site.is_done(1));
     assert_eq!(site.cart(0).notices.last(), Some(&Notice::Failed("stuck".into())));
     assert_eq!(site.cart(1).worked_at, [1.0]);

@@ -356,6 +356,26 @@ fn work_that_overruns_is_interrupted_too() {
 }
 
 #[test]
+fn work_goes_on_until_the_robot_must_set_out_and_a_stop_that_it_passes_meanwhile_counts() {
+    for config in configs() {
+        for (interruptible, begun) in [(2, 300.0..301.0), (1, 700.0..715.0)] {
+            let count = task(1, Priority::Low, &[stop(0.0, 100), stop(1.0, 600)]);
+            let mut booked = spec(2, Priority::High, &[stop(4.0, 1)]);
+            booked.release = Some(UtcTime::from_secs(300));
+            let tasks = vec![
+                (0, count.interruptible(interruptible).unwrap()),
+                (30, Task::new(booked).unwrap()),
+            ];
+            let mut site = Site::new(config.clone(), &[0.0], tasks);
+            site.run_to(280);
+            assert_eq!(site.phase(1), Phase::Running(1), "{}", site.way);
+            site.run_to(800);
+            site.assert_begun(2, A, begun);
+        }
+    }
+}
+
+#[test]
 fn a_load_a_step_that_cannot_be_undone_and_a_plain_task_are_not_interrupted() {
     let load = |amount| Load::new(&[amount]).unwrap();
     let carries = [

@@ -24,7 +24,7 @@ fn none_is_late(test: &str, scenario: &str) -> [Value; 3] {
         let ended = run("simulate", &folder, &arguments);
         let summary: Value = serde_json::from_str(&ended.out).expect(&ended.err);
         assert_eq!(summary["tasks"]["done"], 2, "{strategy}");
-        assert_eq!(summary["tasks"]["late"], 0, "{strategy}");
+        assert_eq!(summary["lateness"][0]["late"], 0, "{strategy}");
         summary
     })
 }

@@ -284,6 +284,9 @@ impl Query {
         let is_sure = !self.is_unsafe && self.state.mode != Mode::Manual && !self.is_pushed;
         let stands = Some(self.stands).filter(|stands| self.state.pose.is_some() && (!stands || is_sure));
         turn.node.set_body_stands(turn.now, stands, turn.travel);
+        if self.state.moves_unseen {
+            turn.node.note_unseen_motion();
+        }
         if let Some((ends, taken)) = self.driven {
             turn.node.note_drive(ends, taken, turn.travel);
         }

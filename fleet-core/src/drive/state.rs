@@ -25,6 +25,9 @@ pub struct BodyState {
     /// Whether the body stands although it is still busy: it cannot end its drive here, and goes on after the next
     /// [`renew`](super::Body::renew). It keeps its floor, and confirms a halt.
     pub is_paused: bool,
+    /// Whether the body moves although its pose does not show that, as with a vehicle that reports only its last node. The
+    /// robot then does not count as [overdue](crate::Overrun) with its drive.
+    pub moves_unseen: bool,
     /// See [`Body::battery`](super::Body::battery).
     pub battery: Option<f64>,
     /// See [`Body::load`](super::Body::load).

@@ -1,11 +1,20 @@
 //! Carries the news that a robot is overdue to the witnesses, and the leader's word on when a team will be together.
 
-use super::Parts;
+use super::{Node, Parts};
 use crate::context::Context;
 use crate::features::Features;
 use crate::ids::NodeId;
 use crate::message::progress::{KIND, ProgressMessage};
 use crate::transport::{Class, Destination};
+
+impl Node {
+    /// The body moves, although its pose does not show that.
+    pub(crate) fn note_unseen_motion(&mut self) {
+        if let Some(robot) = &mut self.robot {
+            robot.note_unseen_motion();
+        }
+    }
+}
 
 impl Parts<'_> {
     pub(super) fn step_progress(&mut self, cx: &mut Context<'_>) {

@@ -19,8 +19,8 @@ use crate::node::witnesses::Hand;
 pub(crate) const CHIEF: NodeId = NodeId::from_u128(1000);
 
 /// The kinds of the frames that carry documents, commitments, changes of tasks, whom witnesses hear, confirmations,
-/// briefings and halts.
-const EXTENSIONS: [u8; 9] = [65, 68, 74, 75, 76, 77, 78, 79, 80];
+/// briefings, halts and progress.
+const EXTENSIONS: [u8; 10] = [65, 68, 74, 75, 76, 77, 78, 79, 80, 89];
 
 /// A message on its way: from, to, what.
 pub(crate) type Lose = Box<dyn FnMut(NodeId, NodeId, &Message) -> bool>;

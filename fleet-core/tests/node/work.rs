@@ -249,13 +249,13 @@ fn stops_are_done_in_order_and_counted() {
 fn reports_out_of_turn_are_refused() {
     let mut fleet = Fleet::of([robot(1, 0.0)]);
     let mut released = task(1, 0.0);
-    released.release = UtcTime::from_secs_f64(fleet.now.as_secs_f64() + 20.0);
+    released.release = UtcTime::from_secs_f64(fleet.now.as_secs_f64() + 4.0);
     fleet.submit(released);
     fleet.wait(1.0, |fleet| fleet.is_owned(1));
     assert_eq!(refused(&mut fleet, 1, Report::StopDone), ReportError::OutOfOrder);
     assert_eq!(refused(&mut fleet, 1, Report::Begun), ReportError::NotReleased);
     assert_eq!(refused(&mut fleet, 9, Report::Begun), ReportError::NotOwned);
-    fleet.run(20.0);
+    fleet.run(4.0);
     fleet.report(1, 1, Report::Begun);
     assert_eq!(refused(&mut fleet, 1, Report::Begun), ReportError::OutOfOrder);
     fleet.submit(task(2, 0.0));

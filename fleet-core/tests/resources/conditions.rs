@@ -165,6 +165,12 @@ fn a_robot_that_is_early_at_its_stop_waits() {
     site.give(1, 1, |spec| {
         (spec.stops, spec.release) = (vec![Stop::at(stop)], Some(UtcTime::from_secs(30)));
     });
+    // The robot sets out 15 s before the release.
+    for _ in 0..20 {
+        if site.state(1) == "idle" {
+            site.run(1);
+        }
+    }
     assert_eq!(site.state(1), "travelling");
     site.at(1).moved(stop.into()).unwrap();
     site.run(2);

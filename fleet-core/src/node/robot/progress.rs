@@ -14,7 +14,7 @@ use crate::time::Time;
 const REPORT: Duration = Duration::from_secs(2);
 /// A body that has not moved for an earlier task gets this long to move for the next one.
 const RETRY: Duration = Duration::from_secs(5);
-/// After it has left a drive on which it did not move, a robot counts as late for at most this long.
+/// After it has left a drive to others because it did not move, a robot counts as late for at most this long.
 const LONGEST_DOUBT: Duration = Duration::from_secs(600);
 
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
@@ -34,7 +34,7 @@ struct Standstill {
     task: Option<TaskId>,
     /// The time of the latest look at the body, if it was trying then.
     seen_trying: Option<Time>,
-    /// When the body last failed to move for a task.
+    /// When another robot last had to take over, because the body did not move.
     failed: Option<Time>,
 }
 
@@ -53,6 +53,10 @@ impl Progress {
         (self.work, self.standstill) = ((now, planned), None);
     }
 
+    pub(super) const fn note_motion(&mut self) {
+        self.standstill = None;
+    }
+
     pub(super) fn watch(&mut self, drive: &Drive, now: Time) {
         let has_moved = |at: Point| drive.here.is_none_or(|here| here.distance(at) >= drive.step);
         self.standstill.take_if(|standstill| has_moved(standstill.at));
@@ -61,6 +65,12 @@ impl Progress {
         }
         if let Some(standstill) = &mut self.standstill {
             standstill.watch(drive, now);
+        }
+    }
+
+    pub(super) fn leave_drive_to_others(&mut self, now: Time) {
+        if let Some(standstill) = self.standstill.as_mut().filter(|it| it.overrun().is_some()) {
+            standstill.failed = Some(now);
         }
     }
 
@@ -104,9 +114,6 @@ impl Standstill {
         (self.tried, self.tried_for_task) = (self.tried + span, self.tried_for_task + span);
         if core::mem::replace(&mut self.task, drive.task) != drive.task {
             self.tried_for_task = Duration::ZERO;
-        }
-        if self.overrun().is_some() {
-            self.failed = Some(now);
         }
     }
 

@@ -227,15 +227,24 @@ impl Work {
         self.replan(cx);
     }
 
+    /// How much later than planned the robot expects to be free.
+    fn delay(&self, now: Time) -> Duration {
+        self.progress.delay(self.motion.at_work().is_some(), now)
+    }
+
     /// Brings the schedule up to now: it begins where the robot can take a new way, or when the work in hand began.
     /// An overdue robot puts it off further.
     pub(super) fn replan(&mut self, cx: &mut Context<'_>) {
+        self.replan_after(self.delay(cx.now.time), cx);
+    }
+
+    fn replan_after(&mut self, delay: Duration, cx: &mut Context<'_>) {
         let at_work = self.motion.at_work();
         let (place, at) = at_work
             .and_then(|(task, begun)| self.plan.start_of_work(task, begun, cx.now.utc))
             .unwrap_or_else(|| self.motion.departure(&self.robot, cx.now));
-        let at = at + self.delay(cx.now.time);
-        self.plan.restart(place, at, self.commitments.aboard(), cx);
+        self.plan
+            .restart(place, at + delay, self.commitments.aboard(), cx);
         self.plan.set_slowness(self.pricer.slowness());
         self.plan.follow_holdups(cx);
         let docks = self
@@ -305,6 +314,9 @@ impl Work {
 
     /// Gives a task back.
     pub(super) fn forfeit(&mut self, task: TaskId, why: Forfeit, cx: &mut Context<'_>) {
+        if why == Forfeit::Unreachable && self.motion.task() == Some(task) {
+            self.progress.leave_drive_to_others(cx.now.time);
+        }
         if !self.tasks.has_owned(task, cx.now.time) {
             self.withdraw_claim(task, StopReason::Lost(why), None, cx);
         } else if let Some(held) = self.drop_task(task, StopReason::Lost(why.clone()), cx) {
@@ -373,9 +385,9 @@ impl Work {
     pub(super) fn give_up_overdue(&mut self, cx: &mut Context<'_>) {
         let (now, config) = (cx.now.time, cx.config);
         if self.tasks.iter().any(|held| held.task().deadline().is_some()) {
-            // The robot may be the next in its queue, and no other would be quicker.
+            // The robot may be the next in its queue, and no other would be quicker. And overdue work may end at any moment.
             self.without_holdups(cx, |work, cx| {
-                work.replan(cx);
+                work.replan_after(Duration::ZERO, cx);
                 let waits = |task: &TaskId| !work.tasks.get(*task).is_some_and(Held::has_begun);
                 work.forfeit_all(work.plan.missed().filter(waits).collect(), &Forfeit::Deadline, cx);
             });

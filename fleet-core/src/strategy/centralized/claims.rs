@@ -43,18 +43,6 @@ impl Coordinator {
         self.reconsider(robot, cx);
     }
 
-    /// A robot can do other tasks than before.
-    pub(super) fn reconsider(&mut self, robot: RobotId, cx: &mut Context<'_>) {
-        let apart = self.facts.tasks.iter().filter(|(_, row)| row.apart.is_some());
-        for task in apart.map(|(task, _)| task).collect::<Vec<_>>() {
-            self.regroup(task, cx);
-        }
-        self.market.offer_unsold(&self.facts);
-        self.horizon.stir(robot, &self.facts, cx);
-        self.shortlists.note_change();
-        self.shortlists.start(&self.facts, cx);
-    }
-
     pub(super) fn heartbeat(&mut self, from: RobotId, beat: &Heartbeat, cx: &mut Context<'_>) {
         let facts = &mut self.facts;
         let Some(arrival) = facts.members.heartbeat(from, beat, cx.now.time) else {

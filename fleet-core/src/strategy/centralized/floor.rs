@@ -18,7 +18,7 @@ use crate::waiting::Waiting;
 /// its way is free, and as the nearest robot it would get the task back at once.
 const LEFT_TO_OTHERS: Duration = Duration::from_secs(120);
 /// After this many robots, the next keeps the task. Otherwise one that no robot gets on with would never fail.
-const HAND_ONS: usize = 3;
+const HAND_ONS: u32 = 3;
 
 /// Empty at a witness that does not lead. Without traffic control, it has only the tasks that robots leave to others.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
@@ -35,8 +35,8 @@ pub(super) struct Floor {
     stuck: SortedSet<RobotId>,
     /// The tasks that each robot leaves to others, and until when.
     handed_on: SortedMap<RobotId, SortedMap<TaskId, Time>>,
-    /// The robots that have left each task to others.
-    hand_ons: SortedMap<TaskId, SortedSet<RobotId>>,
+    /// How often each task was left to others, and by which robot last. That robot does not count again.
+    hand_ons: SortedMap<TaskId, (u32, RobotId)>,
     /// The tasks that no robot can get to. They are not offered.
     cut_off: SortedSet<TaskId>,
     /// For a task, the robots that are too large for its way or may not enter a zone on it, each with the first such stop.
@@ -108,11 +108,16 @@ impl Floor {
             !tasks.is_empty()
         });
         for (robot, task) in tasks {
-            let before = self.hand_ons.entry(*task).or_default();
-            if before.len() < HAND_ONS || before.contains(robot) {
-                before.insert(*robot);
+            let (count, last) = self.hand_ons.entry(*task).or_insert((1, *robot));
+            let is_barred = self
+                .handed_on
+                .get(robot)
+                .is_some_and(|own| own.contains_key(task));
+            let is_repeat = is_barred || last == robot;
+            if is_repeat || *count < HAND_ONS {
                 let own = self.handed_on.entry(*robot).or_default();
-                is_news |= own.insert(*task, now + LEFT_TO_OTHERS).is_none();
+                own.insert(*task, now + LEFT_TO_OTHERS);
+                (*count, *last, is_news) = (*count + u32::from(!is_repeat), *robot, is_news || !is_barred);
             }
         }
         is_news

@@ -31,6 +31,7 @@
 //! | `trouble`, `holdups` | detours and queues on the floor, and what they mean for tasks and robots |
 //! | `prices`, `pricing` | the own prices of robots, and when the leader asks for them |
 //! | `progress` | robots that are overdue, and when the robots of a team will meet |
+//! | `reconsider` | what follows when a robot can do other tasks than before |
 //! | `estimates` | who is asked about a task that is not submitted |
 //! | `timers` | what a part looks at again later |
 //! | `waiting` | why a task waits |
@@ -66,6 +67,7 @@ mod proposals;
 mod ranges;
 pub(crate) mod reach;
 mod recall;
+mod reconsider;
 mod services;
 mod shortlists;
 mod surveys;

@@ -35,6 +35,9 @@ impl Body for Vehicle {
             && self
                 .state()
                 .is_some_and(|state| state.is_paused && !state.is_driving);
+        read.moves_unseen = self
+            .state()
+            .is_some_and(|state| state.is_driving && state.position.is_none());
         read.mode = match self.state() {
             None if self.link.is_starting() => Mode::Unavailable,
             Some(state) if !state.is_automatic() => Mode::Manual,

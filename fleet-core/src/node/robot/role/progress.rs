@@ -17,6 +17,10 @@ impl RobotRole {
         (before != self.reported_overdue).then_some(ProgressMessage::Overdue { beat, overrun })
     }
 
+    pub(crate) const fn note_unseen_motion(&mut self) {
+        self.work.note_unseen_motion();
+    }
+
     /// The leader expects the last of the other robots of the team of `task` in this time, at the earliest.
     pub(crate) fn expect_team(&mut self, task: TaskId, wait: Duration, cx: &mut Context<'_>) {
         self.work.expect_team(task, wait, cx.now.time);

@@ -4,13 +4,12 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::time::Duration;
 
-use super::super::charging::Want;
 use super::super::service::Service;
 use super::Work;
 use crate::context::Context;
 use crate::message::{Activity, Forfeit};
 use crate::orders::ChargeError;
-use crate::output::{Event, StopReason};
+use crate::output::Event;
 use crate::place::Place;
 use crate::resource::Bookings;
 use crate::time::Time;
@@ -21,12 +20,6 @@ impl Work {
         self.charging.order(&self.robot, cx)?;
         self.forfeit_all(self.tasks.select(|held| !held.has_begun()), &Forfeit::Battery, cx);
         Ok(())
-    }
-
-    /// The robot charges before it does anything else. It keeps its tasks.
-    pub(in super::super) fn leave_to_charge(&mut self, want: Want, cx: &mut Context<'_>) {
-        self.turn_away(StopReason::Later, cx);
-        self.want_charge(want.first());
     }
 
     /// The leader has a free charger for the robot. It goes there if it has nothing to do.

@@ -1,7 +1,6 @@
 //! What a robot does when it falls behind its plan, and when it may break off its work.
 
 use core::cmp::Reverse;
-use core::time::Duration;
 
 use super::super::progress::Drive;
 use super::super::tasks::Held;
@@ -26,13 +25,12 @@ impl Work {
         self.progress.watch(&drive, now);
     }
 
-    pub(in super::super) fn overrun(&self, now: Time) -> Option<Overrun> {
-        self.progress.overrun(self.motion.at_work().is_some(), now)
+    pub(in super::super) const fn note_unseen_motion(&mut self) {
+        self.progress.note_motion();
     }
 
-    /// How much later than planned the robot expects to be free.
-    pub(super) fn delay(&self, now: Time) -> Duration {
-        self.progress.delay(self.motion.at_work().is_some(), now)
+    pub(in super::super) fn overrun(&self, now: Time) -> Option<Overrun> {
+        self.progress.overrun(self.motion.at_work().is_some(), now)
     }
 
     /// Whether the robot is overdue for so long that it leaves `task` to others.
@@ -53,7 +51,11 @@ impl Work {
         let waits = |held: &Held| {
             let is_queued = !held.has_begun() && self.motion.task() != Some(held.id());
             let is_due = !held.task().is_for_later(cx.now.utc + overrun.by());
-            is_queued && is_due && overrun.rules_out(held.task(), self.priority_of(held.task()))
+            let goes_first = self.plan.next_task() == Some(held.id());
+            is_queued
+                && is_due
+                && !goes_first
+                && overrun.rules_out(held.task(), self.priority_of(held.task()))
         };
         let mut tasks = self.tasks.select(waits);
         tasks.order_by_key(|task| Reverse(self.tasks.get(*task).map(|held| self.priority_of(held.task()))));

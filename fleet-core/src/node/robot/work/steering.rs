@@ -30,6 +30,7 @@ impl Work {
         if self.plan.take_loss() {
             self.let_urgent_tasks_pass(cx);
         }
+        self.call_off_late_interruption(cx);
         let (next, now) = (self.plan.next_task(), cx.now.time);
         if self.motion.task() == next {
             if next.is_none() {
@@ -43,6 +44,13 @@ impl Work {
         if next.is_some_and(|task| !self.tasks.may_begin(task, now)) {
             return;
         }
+        if self.interruptible_work().is_some() {
+            // The work goes on until the robot has to set out for the more urgent task.
+            self.replan(cx);
+            if self.is_early(cx) {
+                return;
+            }
+        }
         self.turn_away(StopReason::Later, cx);
         self.let_urgent_tasks_pass(cx);
         self.shed(0.0, cx);
@@ -53,6 +61,29 @@ impl Work {
             self.charging.set_wanted(None);
             self.motion.start(held, cx);
         }
+    }
+
+    /// The robot may have passed its last interruptible stop while the more urgent task waited for its grant or its release.
+    fn call_off_late_interruption(&mut self, cx: &mut Context<'_>) {
+        let is_passed = |held: &&Held| {
+            held.has_begun()
+                && held.task().interruptible_stops() > 0
+                && self.plan.next_task() != Some(held.id())
+        };
+        if let Some(task) = self.in_hand().filter(is_passed).map(Held::id)
+            && self.interruptible_work().is_none()
+        {
+            self.replan(cx);
+            for job in self.plan.begin(task, cx) {
+                self.put_back_or_forfeit(&job, cx);
+            }
+        }
+    }
+
+    /// The robot charges before it does anything else. It keeps its tasks.
+    pub(in super::super) fn leave_to_charge(&mut self, want: Want, cx: &mut Context<'_>) {
+        self.turn_away(StopReason::Later, cx);
+        self.want_charge(want.first());
     }
 
     /// When the other robots of the team of the next task will be there at the earliest, if the leader has said so lately.

@@ -128,11 +128,9 @@ fn a_robot_and_a_laptop_learn_why_all_robots_decline_a_task() {
     let site = Site::new("alone-declined", 4, false, knee);
     let _witnesses = Vec::from_iter((1..=3).map(|k| site.start_robot(k)));
     let (asker, _laptop) = (Robot::start(&site, 4), site.start_laptop(&[]));
-    // The body of the robot in this process has no prices, so it must not get the task.
-    site.ctl(&["drain", "r4"], "");
     site.ctl(&["submit"], "id,x,y,action\nstairs,1,0,climb\n");
     let stairs = TaskId::from_u128(fleet_site::names::id("stairs").unwrap());
-    let has_reason = |words: String| match words.contains("my knee is hot") && words.contains("r2") {
+    let has_reason = |words: String| match words.contains("my knee is hot") && words.contains("r1") {
         true => Ok(()),
         false => Err(words),
     };
