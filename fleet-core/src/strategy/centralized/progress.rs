@@ -92,6 +92,10 @@ impl Facts {
         }
         let arrival = |fellow: &TaskId| {
             let record = self.record(*fellow).filter(|it| it.state.phase == Phase::Held)?;
+            if self.tasks.get(*fellow)?.there.is_some() {
+                // The robot's own word counts, since its pose may be late.
+                return Some(Duration::ZERO);
+            }
             let member = self.members.get(record.state.robot?)?;
             let waits = |task: &TaskId| self.record(*task).is_some_and(|it| it.state.phase == Phase::Held);
             let (place, free) = self.start_of(member, waits, cx);

@@ -86,7 +86,10 @@ impl Work {
         self.progress
             .begin_work(cx.now.time, self.plan.next_work_of(task));
         self.replan(cx);
-        self.put_first(task, cx);
+        // A task that waits for its release or its grant to interrupt this one keeps its place.
+        if first.is_some() || self.interruptible_work().is_none() || self.plan.next_task() == Some(task) {
+            self.put_first(task, cx);
+        }
         if let Some(epoch) = first {
             self.send_news(task, epoch, News::Started, cx);
         }
