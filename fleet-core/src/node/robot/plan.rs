@@ -238,6 +238,20 @@ impl Plan {
         out
     }
 
+    /// Puts `task` before the begun one, if it is more urgent and displaces no other.
+    pub(super) fn interrupt_for(&mut self, task: TaskId, cx: &mut Context<'_>) {
+        let mut trial = self.schedule.clone();
+        if let Some(job) = self
+            .key_of(task)
+            .and_then(|key| trial.remove(key, &mut cx.travel))
+            && let Some(quote) = trial.quote_breaking_off(&job, cx.now.utc, &mut cx.travel)
+            && quote.displaced.is_empty()
+        {
+            trial.accept(&job, quote);
+            self.schedule = trial;
+        }
+    }
+
     /// The work at the first stop is finished.
     pub(super) fn complete(&mut self, now: UtcTime) {
         self.schedule.complete(now);

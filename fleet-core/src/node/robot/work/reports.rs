@@ -111,9 +111,15 @@ impl Work {
         self.commitments.end_stop(task, self.robot.pose().place, cx);
         let (done, held) = self.tasks.finish_stop(task).ok_or(ReportError::NotOwned)?;
         let (epoch, has_more) = (held.epoch(), held.next_stop().is_some());
+        let waiting = self.plan.next_task().filter(|next| *next != task);
         self.put_first(task, cx);
         self.plan.complete(cx.now.utc);
         if has_more {
+            if let Some(urgent) = waiting
+                && self.interruptible_work().is_some()
+            {
+                self.plan.interrupt_for(urgent, cx);
+            }
             self.send_news(task, epoch, News::Progress(done), cx);
         } else {
             self.finish(task, News::Done, cx);
