@@ -112,7 +112,7 @@ pub(super) fn scenario(row: &Row, seed: u64) -> Scenario {
 }
 
 fn shared_charger((at, number): (Point, u32)) -> Resource {
-    let mut charger = Resource::new(&format!("charger-{number}"), Kind::Charger);
+    let mut charger = Resource::new(format!("charger-{number}"), Kind::Charger);
     charger.stops.push(at.into());
     charger
 }
