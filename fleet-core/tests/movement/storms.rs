@@ -183,6 +183,17 @@ fn a_robot_that_is_halted_in_a_ride_keeps_the_lift_when_the_table_is_lost() {
 }
 
 #[test]
+fn a_robot_that_stands_at_the_edge_of_a_door_needs_its_lease_to_leave() {
+    let scale = Scale {
+        robots: 5,
+        among_robots: true,
+        ..SMALL
+    };
+    let storm = FloorStorm::draw(1066, scale).replacing_witnesses();
+    assert_eq!(storm.run(&mut ()).violation, None);
+}
+
+#[test]
 fn the_same_seed_gives_the_same_run() {
     let run = |seed| {
         let mut fingerprint = Fingerprint::new();

@@ -29,6 +29,7 @@ impl Parts<'_> {
         is_still: bool,
         cx: &mut Context<'_>,
     ) -> Way {
+        let tolerance = self.extensions.movement.follower.tolerance();
         let (resources, requests) = (&cx.config.resources, &mut self.extensions.resources.requests);
         let Some(robot) = self.robot.as_ref().filter(|_| !resources.is_empty()) else {
             return way;
@@ -66,12 +67,12 @@ impl Parts<'_> {
             _ => Vec::new(),
         };
         // A robot that has stopped on a line does not ask again for what is behind it. The robot that is in there now may be
-        // waiting for this one to move on.
+        // waiting for this one to move on. Within its tolerance of a resource, the body may still be inside.
         if let (Way::Drive(path), Some(here), Some(first)) = (&way, here.point(), needs.first_mut())
+            && let Some((&end, tolerance)) = path.points.first().zip(tolerance)
             && !path.by_lift
         {
-            let line = [path.from, path.points[0]];
-            let ahead = crossed(resources, [nearest_on(line, here), line[1]]);
+            let ahead = within(resources, [nearest_on([path.from, end], here), end], tolerance);
             first.retain(|name| held.contains(name) || ahead.contains(name) || around.contains(name));
         }
         let is_held = |names: &&Names<'_>| names.iter().all(|name| held.contains(name));
@@ -130,6 +131,11 @@ fn lines(path: &Path) -> impl Iterator<Item = [[Point; 2]; 2]> + '_ {
 
 /// The resources that a robot needs to drive along `line`. It may drive over the stops of bays, docks and chargers.
 fn crossed(resources: &[Resource], line: [Point; 2]) -> Names<'_> {
+    within(resources, line, MARGIN)
+}
+
+/// The same for all that come within this many `metres` of `line`.
+fn within(resources: &[Resource], line: [Point; 2], metres: f64) -> Names<'_> {
     let is_crossed = |resource: &&Resource| {
         let is_passed = matches!(resource.kind, Kind::Door | Kind::Lift | Kind::Zone);
         let count = if is_passed {
@@ -140,7 +146,7 @@ fn crossed(resources: &[Resource], line: [Point; 2]) -> Names<'_> {
         resource
             .areas()
             .take(count)
-            .any(|area| reaches(line, area, MARGIN))
+            .any(|area| reaches(line, area, metres))
     };
     resources
         .iter()
