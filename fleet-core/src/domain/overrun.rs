@@ -44,6 +44,12 @@ impl Overrun {
         self.exceeds_patience_of(priority) && task.robot().is_none()
     }
 
+    /// The same, unless `task` may break off the overdue work. `interruptible` has the priority of work that allows that.
+    pub(crate) fn holds_up(self, task: &Task, priority: Priority, interruptible: Option<Priority>) -> bool {
+        let can_break_off = self.work.is_some() && interruptible.is_some_and(|begun| begun < priority);
+        self.rules_out(task, priority) && !can_break_off
+    }
+
     /// The more urgent a task is, the sooner it stops waiting for an overdue robot.
     pub(crate) const fn exceeds_patience_of(self, priority: Priority) -> bool {
         self.by.as_secs()

@@ -131,7 +131,10 @@ fn queue(
 }
 
 fn robot_of<'a>(user: &User, robots: &SortedMap<NodeId, &'a Robot>) -> Option<&'a Robot> {
-    robots.get(&user.node).copied().filter(|_| user.watched.is_none())
+    if user.watched.is_some() {
+        return None;
+    }
+    robots.get(&user.node).copied()
 }
 
 /// The seconds for which the robot can stand until its battery is empty.

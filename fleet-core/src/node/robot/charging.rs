@@ -226,7 +226,9 @@ impl Charging {
 
     /// The body is at its charger, and begins to charge.
     pub(super) fn dock(&mut self, level: f64, now: Time) {
-        if let Some(at) = self.charger().filter(|_| self.is_on) {
+        if self.is_on
+            && let Some(at) = self.charger()
+        {
             self.watch.begin(at, level, now);
         }
     }
@@ -242,9 +244,10 @@ impl Charging {
 
     /// The charge has stopped below its target. If that is the charger's fault, the robot goes to another.
     pub(super) fn end_short(&mut self, robot: &Robot, cx: &Context<'_>) {
-        let Some(battery) = robot.battery().filter(|_| self.is_on && self.watch.is_on()) else {
+        let Some(battery) = robot.battery() else { return };
+        if !self.is_on || !self.watch.is_on() {
             return;
-        };
+        }
         self.watch.follow(battery.level(), cx.now.time);
         if self
             .watch
@@ -385,7 +388,7 @@ impl Charging {
         let must_try = self.want.as_ref().is_some_and(|want| !want.docks.is_empty());
         let is_of_use =
             must_try || self.is_ordered || level < cx.config.charge_below.0 || self.has_room(level);
-        let Some(nearest) = choices.first().filter(gains).filter(|_| is_of_use) else {
+        let Some(nearest) = choices.first().filter(|nearest| is_of_use && gains(nearest)) else {
             (self.want, self.is_ordered, self.is_broken_off) = (None, false, false);
             return false;
         };

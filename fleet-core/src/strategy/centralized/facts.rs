@@ -244,12 +244,7 @@ impl Facts {
     /// Whether a robot is overdue for so long that it leaves `task` to others.
     pub(super) fn is_overdue_for(&self, member: &Member, task: &Task) -> bool {
         member.overrun().is_some_and(|overrun| {
-            let priority = self.priority_of(task);
-            let can_break_off = overrun.planned_work().is_some()
-                && self
-                    .interruptible_work(member)
-                    .is_some_and(|begun| begun < priority);
-            overrun.rules_out(task, priority) && !can_break_off
+            overrun.holds_up(task, self.priority_of(task), self.interruptible_work(member))
         })
     }
 

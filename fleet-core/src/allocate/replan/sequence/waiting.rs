@@ -58,7 +58,10 @@ impl Waiting {
 }
 
 fn name_of(task: &Task, is_bound: bool) -> TaskId {
-    task.lead().filter(|_| is_bound).unwrap_or(task.id())
+    match task.lead() {
+        Some(lead) if is_bound => lead,
+        _ => task.id(),
+    }
 }
 
 /// Returns the teams, the first last.

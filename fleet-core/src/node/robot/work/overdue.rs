@@ -35,12 +35,8 @@ impl Work {
 
     /// Whether the robot is overdue for so long that it leaves `task` to others.
     pub(in super::super) fn is_overdue_for(&self, task: &Task, now: Time) -> bool {
-        self.overrun(now).is_some_and(|overrun| {
-            let priority = self.priority_of(task);
-            let can_break_off = overrun.planned_work().is_some()
-                && self.interruptible_work().is_some_and(|begun| begun < priority);
-            overrun.rules_out(task, priority) && !can_break_off
-        })
+        self.overrun(now)
+            .is_some_and(|overrun| overrun.holds_up(task, self.priority_of(task), self.interruptible_work()))
     }
 
     /// Gives back the tasks that have waited long enough behind the task in hand, the most urgent first.

@@ -54,8 +54,9 @@ impl Work {
         self.turn_away(StopReason::Later, cx);
         self.let_urgent_tasks_pass(cx);
         self.shed(0.0, cx);
-        let Some(task) = self.plan.next_task().filter(|_| !self.is_early(cx)) else {
-            return self.charge_if_low(service, cx);
+        let task = match self.plan.next_task() {
+            Some(task) if !self.is_early(cx) => task,
+            _ => return self.charge_if_low(service, cx),
         };
         if let Some(held) = self.tasks.get(task).filter(|_| self.tasks.may_begin(task, now)) {
             self.charging.set_wanted(None);

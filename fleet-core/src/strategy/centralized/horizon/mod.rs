@@ -233,7 +233,10 @@ impl Horizon {
 
     /// Returns the standing of a task that robots claim by themselves, if it is more urgent in the plan than they would work out.
     pub(super) fn raised(&self, task: TaskId, facts: &Facts, cx: &Context<'_>) -> Option<Standing> {
-        let record = facts.record(task).filter(|_| !facts.sells())?;
+        if facts.sells() {
+            return None;
+        }
+        let record = facts.record(task)?;
         let standing = self.standing(record, facts, cx);
         (standing.urgency > cx.scheme.urgency(&record.task, record.submitted, cx.now.utc)).then_some(standing)
     }
