@@ -73,7 +73,7 @@ pub(crate) fn compare(options: &Options, shared: &Shared) -> Result<ExitCode, Er
         faults.extend(overlaps(site, &records));
         if shared.check {
             faults.extend(losses(&study.pass(site), &records, &baseline));
-            faults.extend(records.of_site(site.seed).filter_map(shift::fault));
+            faults.extend(records.of_site(site).filter_map(shift::fault));
         }
     }
     if stop.load(Ordering::Relaxed) {
@@ -94,7 +94,7 @@ fn read_baseline(study: &Study, path: &Path) -> Result<Records, String> {
     match keys.find(|key| baseline.get(*key).is_none()) {
         None => Ok(baseline),
         Some(key) => Err(format!(
-            "--baseline {}: lacks the run of {}: give the --sites, --robots and --duration that it has",
+            "--baseline {}: lacks the run of {}: give the --sites, --scan, --robots and --duration that it has",
             path.display(),
             output::name(key)
         )),
@@ -113,7 +113,7 @@ fn write_scenarios(site: &Site, runs: impl IntoIterator<Item = Key>, folder: &Pa
 /// Throughput is worth nothing if bodies touch.
 fn overlaps(site: &Site, records: &Records) -> impl Iterator<Item = String> {
     let runs = records
-        .of_site(site.seed)
+        .of_site(site)
         .filter(|run| run.key.mode != Mode::Ghosts && run.overlaps > 0);
     runs.map(|run| format!("{}: robots overlapped", output::name(run.key)))
 }

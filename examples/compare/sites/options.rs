@@ -54,6 +54,11 @@ pub(crate) struct Options {
     #[arg(long, value_name = "SEEDS", group = "study", num_args = 0..=1, default_missing_value = "0..23", value_parser = seeds)]
     sites: Option<BTreeSet<u32>>,
 
+    /// Give each site racks, rooms or corridors as an occupancy map: shifted, turned, with ragged walls and specks. Each
+    /// number gives another scan of the same building. A scanned site has no long run [default: 1].
+    #[arg(long, value_name = "NUMBER", num_args = 0..=1, default_missing_value = "1", value_parser = clap::value_parser!(u32).range(1..=1000))]
+    scan: Option<u32>,
+
     /// Leave out the runs of three times the length, which tell whether a miss counts.
     #[arg(long)]
     one_pass: bool,
@@ -140,7 +145,12 @@ impl Options {
             self.stream.then_some(Mode::NearestStream),
         ];
         Study {
-            sites: self.sites.iter().flatten().copied().map(Site::draw).collect(),
+            sites: self
+                .sites
+                .iter()
+                .flatten()
+                .map(|seed| Site::draw(*seed, self.scan))
+                .collect(),
             fleets: fleets.into_iter().collect(),
             seconds: shared.duration.map_or(SECONDS, |time| time.as_secs() as u32),
             others: others.into_iter().flatten().collect(),

@@ -30,8 +30,12 @@ pub(super) fn name(key: Key) -> String {
         Mode::NearestStream => " by the nearest with a stream",
         Mode::Shift => " for a shift",
     };
+    let scan = key
+        .scan
+        .map(|number| format!(", scan {number}"))
+        .unwrap_or_default();
     format!(
-        "site {}, {} robots{mode}, {} s",
+        "site {}{scan}, {} robots{mode}, {} s",
         key.site, key.robots, key.seconds
     )
 }

@@ -5,6 +5,8 @@ use std::path::Path;
 
 use serde::{Deserialize, Serialize};
 
+use super::draw::Site;
+
 const VERSION: u32 = 1;
 
 /// Who does the work, and how it comes. All but the streams and the shift have a steady backlog.
@@ -25,6 +27,8 @@ pub(super) enum Mode {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub(super) struct Key {
     pub(super) site: u32,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) scan: Option<u32>,
     pub(super) mode: Mode,
     pub(super) robots: usize,
     pub(super) seconds: u32,
@@ -115,8 +119,11 @@ impl Records {
         self.runs.iter().find(|run| run.key == key)
     }
 
-    pub(super) fn of_site(&self, seed: u32) -> impl Iterator<Item = &Record> {
-        self.runs.iter().filter(move |run| run.key.site == seed)
+    pub(super) fn of_site(&self, site: &Site) -> impl Iterator<Item = &Record> {
+        let name = (site.seed, site.scan());
+        self.runs
+            .iter()
+            .filter(move |run| (run.key.site, run.key.scan) == name)
     }
 
     pub(super) fn add(&mut self, record: Record) {

@@ -22,9 +22,10 @@ pub(super) struct Study {
 
 impl Study {
     /// The run of the usual length.
-    pub(super) const fn key(&self, site: &Site, mode: Mode, robots: usize) -> Key {
+    pub(super) fn key(&self, site: &Site, mode: Mode, robots: usize) -> Key {
         Key {
             site: site.seed,
+            scan: site.scan(),
             mode,
             robots,
             seconds: self.seconds,

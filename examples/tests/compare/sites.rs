@@ -56,18 +56,54 @@ const STORED: &str = "--sites 1 --robots 2,4 --duration 60 --json runs.json --re
 
 #[test]
 fn the_sites_of_the_baseline_never_change() {
-    let folder = folder("sites-written");
-    let ended = compare(&folder, "--sites --robots 50 --duration 60 --write-scenarios .");
-    assert_eq!(ended.code, Some(0), "{}", ended.err);
-    let files = entries(&folder).into_iter().flat_map(|site| entries(&site));
-    let fnv = |hash: u64, byte: u8| (hash ^ u64::from(byte)).wrapping_mul(0x100_0000_01b3);
-    let hash = files
-        .flat_map(|file| fs::read(file).unwrap())
-        .fold(0xcbf2_9ce4_8422_2325, fnv);
+    let hash = hash_of_files("sites-written", "--sites");
     assert_eq!(
         hash, 7_433_548_545_488_537_677,
         "benches/sites.json rests on these files"
     );
+}
+
+#[test]
+fn the_scans_of_the_baseline_never_change() {
+    let hash = hash_of_files("scans-written", "--sites 0..11 --scan");
+    assert_eq!(
+        hash, 59_619_002_266_712_085,
+        "benches/scans.json rests on these files"
+    );
+}
+
+#[test]
+fn robots_deliver_on_a_scan_and_its_runs_are_not_mixed_up_with_others() {
+    let folder = folder("sites-scanned");
+    let (_, results) = compared(
+        &folder,
+        &words("--sites 4 --scan 2 --robots 4 --duration 200 --one-pass"),
+    );
+    let run = &results["runs"][0];
+    assert!(
+        run["scan"] == 2 && delivered(run) > 0 && run["overlaps"] == 0,
+        "{run}"
+    );
+    fs::write(folder.join("scan.json"), results.to_string()).unwrap();
+    let ended = compare(
+        &folder,
+        "--sites 4 --scan --robots 4 --duration 200 --baseline scan.json",
+    );
+    assert!(ended.err.contains("lacks the run of site 4, scan 1"), "{ended:?}");
+}
+
+fn hash_of_files(test: &str, sites: &str) -> u64 {
+    let folder = folder(test);
+    let ended = compare(
+        &folder,
+        &format!("{sites} --robots 50 --duration 60 --write-scenarios ."),
+    );
+    assert_eq!(ended.code, Some(0), "{}", ended.err);
+    let files = entries(&folder).into_iter().flat_map(|site| entries(&site));
+    let fnv = |hash: u64, byte: u8| (hash ^ u64::from(byte)).wrapping_mul(0x100_0000_01b3);
+    files
+        .flat_map(|file| fs::read(file).unwrap())
+        .fold(0xcbf2_9ce4_8422_2325, fnv)
 }
 
 #[test]

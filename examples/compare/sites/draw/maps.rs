@@ -2,6 +2,7 @@
 
 use super::floors::Kind;
 use super::plan::{CELL, Cell, Plan, Tile};
+use super::scan::{PIXEL, Scan};
 
 /// The name of the site file.
 pub(super) const SITE: &str = "map.toml";
@@ -15,7 +16,7 @@ pub(super) fn files(kind: Kind, plan: &Plan, radius: f64) -> Vec<(&'static str, 
     let (head, mut files) = match kind {
         Kind::Hall => (
             format!("file = \"hall.yaml\"\nradius = {radius:?}\n"),
-            vec![("hall.yaml", occupancy().into()), ("hall.pgm", picture(plan))],
+            vec![("hall.yaml", hall().into()), ("hall.pgm", picture(plan))],
         ),
         Kind::Lanes => (
             "file = \"lanes.yaml\"\n".into(),
@@ -33,8 +34,20 @@ pub(super) fn files(kind: Kind, plan: &Plan, radius: f64) -> Vec<(&'static str, 
             vec![("ground.map", grid(plan, 0).into())],
         ),
     };
-    files.push((SITE, (head + &places(plan)).into()));
+    files.push((SITE, (head + &places(plan, Cell::centre)).into()));
     files
+}
+
+/// The same for a plan that is scanned.
+pub(super) fn scanned_files(scan: &Scan, plan: &Plan, radius: f64) -> Vec<(&'static str, Vec<u8>)> {
+    let (origin, picture) = scan.picture(plan);
+    let places = places(plan, |cell| scan.centre(cell));
+    let site = format!("file = \"scan.yaml\"\nradius = {radius:?}\n{places}");
+    vec![
+        ("scan.yaml", occupancy("scan.pgm", PIXEL, origin).into()),
+        ("scan.pgm", picture),
+        (SITE, site.into()),
+    ]
 }
 
 /// The places at which the lift of this number stops.
@@ -55,7 +68,7 @@ fn levels(plan: &Plan) -> String {
     )
 }
 
-fn places(plan: &Plan) -> String {
+fn places(plan: &Plan, centre: impl Fn(Cell) -> [f64; 2]) -> String {
     let upper: Vec<Cell> = plan.lifts.iter().map(|lift| Cell { level: 1, ..*lift }).collect();
     let mut text = String::from("\n[places]\n");
     for (name, cells) in [
@@ -66,7 +79,7 @@ fn places(plan: &Plan) -> String {
         ("lift-upper", &upper),
     ] {
         for (number, cell) in (1..).zip(cells) {
-            let [x, y] = cell.centre();
+            let [x, y] = centre(*cell);
             let level = if cell.level > 0 { ", level = \"upper\"" } else { "" };
             text += &format!("{name}-{number} = {{ x = {x}, y = {y}{level} }}\n");
         }
@@ -88,12 +101,15 @@ fn grid(plan: &Plan, level: usize) -> String {
     text
 }
 
-/// A map of Nav2.
-fn occupancy() -> String {
+fn hall() -> String {
     let resolution = CELL / PIXELS as f64;
-    let origin = -resolution * MARGIN as f64;
+    occupancy("hall.pgm", resolution, [-resolution * MARGIN as f64; 2])
+}
+
+/// A map of Nav2.
+fn occupancy(image: &str, resolution: f64, [x, y]: [f64; 2]) -> String {
     format!(
-        "image: hall.pgm\nresolution: {resolution}\norigin: [{origin}, {origin}, 0.0]\nnegate: 0\n\
+        "image: {image}\nresolution: {resolution}\norigin: [{x}, {y}, 0.0]\nnegate: 0\n\
          occupied_thresh: 0.65\nfree_thresh: 0.196\n"
     )
 }

@@ -8,6 +8,7 @@ mod maps;
 mod orders;
 mod plan;
 mod robots;
+mod scan;
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -15,13 +16,16 @@ use std::path::{Path, PathBuf};
 use dice::Dice;
 use floors::Kind;
 pub(super) use plan::PARKING;
-use plan::{CELL, Plan};
+use plan::{CELL, Cell, Plan};
 use robots::Robots;
+use scan::Scan;
 
 const STRATEGIES: [&str; 3] = ["centralized", "distributed", "hybrid"];
 /// Six seeds are a round of all floors. For each floor: in which of four rounds it has the long run.
 /// These give each strategy two long runs in 24 seeds.
 const LONG: [usize; 6] = [0, 1, 2, 3, 0, 3];
+/// The floors that are scanned, in turn. A seed that has one of these floors anyway keeps it.
+const SCANNED: [Kind; 3] = [Kind::Corridors, Kind::Racks, Kind::Rooms];
 /// Open orders for each robot.
 const BACKLOG: usize = 2;
 /// A file has an order for each robot and this many seconds: more than ghosts can do.
@@ -34,20 +38,31 @@ pub(super) struct Site {
     pub(super) has_long_run: bool,
     plan: Plan,
     robots: Robots,
+    scan: Option<Scan>,
 }
 
 impl Site {
-    pub(super) fn draw(seed: u32) -> Self {
+    /// With the number of a `scan`, the site's map is an occupancy map.
+    pub(super) fn draw(seed: u32, scan: Option<u32>) -> Self {
         let (round, floor) = (seed as usize / Kind::ALL.len(), seed as usize % Kind::ALL.len());
-        let kind = Kind::ALL[floor];
+        let kind = match scan {
+            Some(_) => SCANNED[floor % SCANNED.len()],
+            None => Kind::ALL[floor],
+        };
+        let robots = Robots::draw(&mut Dice::new(seed, 2));
         Site {
             seed,
             kind,
             strategy: STRATEGIES[(round + floor) % STRATEGIES.len()],
-            has_long_run: round % 4 == LONG[floor],
+            has_long_run: scan.is_none() && round % 4 == LONG[floor],
             plan: kind.draw(&mut Dice::new(seed, 1), round),
-            robots: Robots::draw(&mut Dice::new(seed, 2)),
+            scan: scan.map(|number| Scan::draw(seed, number, robots.rooms())),
+            robots,
         }
+    }
+
+    pub(super) fn scan(&self) -> Option<u32> {
+        self.scan.as_ref().map(|scan| scan.number)
     }
 
     pub(super) const fn sizes(&self) -> usize {
@@ -122,10 +137,21 @@ impl Site {
 
     /// Writes a scenario and the map to the site's own folder within `folder`. Returns the path of the scenario.
     pub(super) fn write(&self, folder: &Path, name: &str, scenario: &str) -> Result<PathBuf, String> {
-        let folder = folder.join(format!("site-{}", self.seed));
+        let radius = self.robots.sizes[0].0;
+        let (own, files) = match &self.scan {
+            Some(scan) => (
+                format!("site-{}-scan-{}", self.seed, scan.number),
+                maps::scanned_files(scan, &self.plan, radius),
+            ),
+            None => (
+                format!("site-{}", self.seed),
+                maps::files(self.kind, &self.plan, radius),
+            ),
+        };
+        let folder = folder.join(own);
         let write = || {
             fs::create_dir_all(&folder)?;
-            for (name, content) in maps::files(self.kind, &self.plan, self.robots.sizes[0].0) {
+            for (name, content) in &files {
                 fs::write(folder.join(name), content)?;
             }
             fs::write(folder.join(name), scenario)
@@ -172,10 +198,18 @@ impl Site {
             (1..=self.plan.chargers.len()).map(|k| line("charger", k, format!("stops = [\"charger-{k}\"]")));
         let lifts =
             (1..=self.plan.lifts.len()).map(|k| line("lift", k, format!("stops = {}", maps::lift_stops(k))));
-        let doors = (1..).zip(&self.plan.doors).map(|(k, door)| {
-            let region = [door.x, door.y, door.x + 1, door.y + 1].map(|cells| cells as f64 * CELL);
-            line("door", k, format!("regions = [{region:?}]"))
-        });
+        let doors = (1..)
+            .zip(&self.plan.doors)
+            .map(|(k, door)| line("door", k, format!("regions = [{:?}]", self.square_around(*door))));
         chargers.chain(lifts).chain(doors).collect()
+    }
+
+    /// A region is never turned. At any angle, a robot that passes through the cell also crosses this square.
+    fn square_around(&self, cell: Cell) -> [f64; 4] {
+        let ([x, y], half) = match &self.scan {
+            Some(scan) => (scan.centre(cell), scan.cell / 2.0),
+            None => (cell.centre(), CELL / 2.0),
+        };
+        [x - half, y - half, x + half, y + half]
     }
 }

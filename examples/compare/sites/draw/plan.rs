@@ -111,6 +111,12 @@ impl Plan {
         (-1..=1).all(|dx| (-1..=1).all(|dy| self.tile(cell.beside(dx, dy)) == Tile::Free))
     }
 
+    /// Whether a station or a door is in `cell`, or in one of the eight around it.
+    pub(super) fn is_near_a_place(&self, cell: Cell) -> bool {
+        let mut places = self.stations.iter().chain(&self.doors);
+        places.any(|place| place.is_within(2, cell))
+    }
+
     /// Makes stations of these cells, until there are `count` in all or none has room.
     pub(super) fn add_stations(&mut self, dice: &mut Dice, mut cells: Vec<Cell>, count: usize) {
         dice.shuffle(&mut cells);

@@ -34,6 +34,11 @@ impl Robots {
         }
     }
 
+    /// The metres that the smallest and the largest robot hold on each side of their lines.
+    pub(super) fn rooms(&self) -> [f64; 2] {
+        [0, self.sizes.len() - 1].map(|size| self.sizes[size].0 + self.tolerance + 2.0 * self.pose_error)
+    }
+
     pub(super) fn size_of(&self, robot: usize) -> usize {
         match (robot + 1).is_multiple_of(self.large_every) {
             true => self.sizes.len() - 1,
