@@ -40,6 +40,21 @@ struct Trip {
     /// When the present series of stops began, and when its latest was.
     since: Time,
     latest: Time,
+    /// The least metres to the goal at a stop of that series. `None` once the body has come clearly nearer.
+    nearest: Option<f64>,
+    /// Whether it was blocked already at its latest stop.
+    is_reported: bool,
+}
+
+impl Trip {
+    /// Whether the body only tries other sides of the same obstacle, or looks for a way around it.
+    ///
+    /// Once people were told, that holds until the body comes nearer to its goal. Otherwise their alert would come and go.
+    fn is_still_blocked(&self, now: Time) -> bool {
+        let tries_again =
+            self.latest.since(self.since) >= LONGEST_PAUSE && now.since(self.latest) < ALERT_AFTER;
+        self.nearest.is_some() && (self.is_reported || (tries_again && now.since(self.since) >= ALERT_AFTER))
+    }
 }
 
 impl Retries {
@@ -54,6 +69,11 @@ impl Retries {
         let series = here.or(before
             .as_ref()
             .filter(|trip| now.since(trip.latest) < ALERT_AFTER));
+        let reported = before.as_ref().filter(|trip| trip.is_still_blocked(now));
+        let known = series
+            .or(reported)
+            .and_then(|trip| trip.nearest)
+            .unwrap_or(f64::INFINITY);
         self.trip = Some(Trip {
             first: before.as_ref().map_or(self.count, |trip| trip.first),
             goal,
@@ -62,6 +82,8 @@ impl Retries {
             pause,
             since: series.map_or(now, |trip| trip.since),
             latest: now,
+            is_reported: reported.is_some(),
+            nearest: goal.map(|goal| at.distance(goal).min(known)),
         });
         now + pause
     }
@@ -87,8 +109,12 @@ impl Retries {
     }
 
     /// What the fleet should know, with the body `here`.
-    pub(super) fn news(&self, now: Time, here: Option<Point>) -> Option<Obstruction> {
-        let trip = self.trip.as_ref()?;
+    pub(super) fn news(&mut self, now: Time, here: Option<Point>) -> Option<Obstruction> {
+        let trip = self.trip.as_mut()?;
+        if let Some((here, goal)) = here.zip(trip.goal) {
+            trip.nearest
+                .take_if(|nearest| here.distance(goal) < *nearest - SAME_SPOT);
+        }
         // A robot without a goal only made way, and arrives nowhere.
         (trip.goal.is_some() || now.since(trip.latest) < ALERT_AFTER).then(|| Obstruction {
             numbers: [trip.first, self.count],
@@ -96,8 +122,9 @@ impl Retries {
             towards: None,
             goal: trip.goal,
             words: trip.words.clone(),
-            is_there: here.is_some_and(|here| here.distance(trip.at) <= SAME_SPOT),
-            has_lasted: now.since(trip.since) >= ALERT_AFTER,
+            is_there: here.is_some_and(|here| here.distance(trip.at) <= SAME_SPOT)
+                || trip.is_still_blocked(now),
+            has_lasted: now.since(trip.since) >= ALERT_AFTER || trip.is_still_blocked(now),
         })
     }
 }

@@ -80,7 +80,7 @@ pub(crate) struct Obstruction {
     pub(crate) towards: Option<Point>,
     pub(crate) goal: Option<Point>,
     pub(crate) words: String,
-    /// Whether the body is still there, and whether it has been stopped for so long that people should know.
+    /// Whether the body has yet to get past that spot, and whether it has been stopped for so long that people should know.
     pub(crate) is_there: bool,
     pub(crate) has_lasted: bool,
 }
