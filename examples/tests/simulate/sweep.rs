@@ -165,13 +165,41 @@ fn a_run_on_its_first_charge_gets_a_caution() {
     let folder = site(
         "first",
         "chargers = [{ x = 0, y = 0 }]",
-        "battery = { capacity = 1000, per_second = 1 }",
+        "battery = { capacity = 10000, per_second = 1 }",
         &waves(15),
     );
-    says(
-        simulate(&folder, "s.toml --robots 3 --seeds 1").out,
-        "100 % of the energy was never charged back",
+    let out = simulate(&folder, "s.toml --robots 3 --seeds 1").out;
+    says(&out, "100 % of the energy was never charged back");
+    says(&out, "3 robots and 1 charger. But its batteries have not settled");
+}
+
+#[test]
+fn a_fleet_that_keeps_up_only_on_its_first_charge_is_not_named() {
+    // The orders are over before a robot has to charge. But the one charger only makes up for what two robots use.
+    let folder = site(
+        "settle",
+        "chargers = [{ x = 0, y = 0 }]",
+        "battery = { capacity = 800, per_second = 1 }\ncharging_time = 400",
+        &waves(1),
     );
+    let results = json(&folder, "s.toml --robots 3 --seeds 1");
+    let run = &results["rows"][0]["runs"][0];
+    assert_eq!(keeps_up(&results), json!([false]), "{run}");
+    assert!(run["passes"].as_u64().unwrap() > 1, "{run}");
+}
+
+#[test]
+fn a_queue_for_the_charger_is_shown_as_waiting_and_not_as_idle() {
+    let folder = site(
+        "queue",
+        "chargers = [{ x = 0, y = 0 }]\npool = 8\nduration = 1500",
+        "battery = { capacity = 1000, level = 0.5, per_metre = 20 }\ncharging_time = 600",
+        &["count = 900".into()],
+    );
+    let results = json(&folder, "s.toml --robots 4 --seeds 1");
+    let time = &results["rows"][0]["runs"][0]["robot_time"];
+    let seconds = |part: &str| time[part].as_f64().unwrap();
+    assert!(seconds("waiting") > 500.0 && seconds("idle") < 100.0, "{time}");
 }
 
 #[test]

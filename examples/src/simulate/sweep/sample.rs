@@ -13,9 +13,20 @@ use crate::report::Report;
 use crate::run;
 use crate::scenario::{OwnBody, Scenario};
 use crate::simulate::args::Args;
+use crate::simulate::chargers;
 use crate::simulate::figures::Figures;
 use crate::simulate::input::Input;
 use crate::simulate::run::{Failure, Run};
+
+/// The batteries have settled if at most this share of the energy that a run used was never charged back.
+const SETTLED: f64 = 0.1;
+/// The most times that the orders are run for that.
+const PASSES: u32 = 4;
+/// Another pass is of no use if it takes less than this share of the batteries, and no robot has charged yet.
+const HARDLY: f64 = 0.2;
+
+/// A robot that has ended a pass on a charger begins the next elsewhere. So it gets at least this level, to come back.
+const LEAST_LEVEL: f64 = 0.2;
 
 /// What a site buys. Fewer robots count before fewer chargers.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
@@ -65,15 +76,45 @@ pub(super) struct Sample {
     pub(super) stalled: usize,
     /// The share of the energy used that was never charged back.
     pub(super) from_first_charge: f64,
+    /// How often the orders were run, and whether the batteries had settled then. The figures are those of the last pass.
+    passes: u32,
+    pub(super) settled: bool,
+    /// The level of each robot's battery at the start and at the end, if another pass could change the result.
+    #[serde(skip)]
+    levels: Vec<Option<[f64; 2]>>,
     #[serde(flatten)]
     pub(super) figures: Figures,
 }
 
 impl Sample {
     /// Runs `case`. `None` after `stop`.
-    pub(super) fn take(
+    ///
+    /// A fleet that lives on its first charge looks better than it is. So the orders are run again, with the batteries as the
+    /// last pass has left them, until the fleet charges as much as it uses.
+    pub(super) fn take(args: &Args, case: Case, stop: &AtomicBool) -> Result<Option<Self>, Failure> {
+        let mut last = Self::pass(args, case, None, stop)?;
+        while let Some(before) = last.take_if(|sample| sample.needs_another_pass()) {
+            last = Self::pass(args, case, Some(&before), stop)?;
+        }
+        Ok(last)
+    }
+
+    fn needs_another_pass(&self) -> bool {
+        let used: Vec<f64> = self
+            .levels
+            .iter()
+            .flatten()
+            .map(|[start, end]| start - end)
+            .collect();
+        let comes_to_charge =
+            self.figures.robot_time.charging > 0.0 || used.iter().sum::<f64>() > HARDLY * used.len() as f64;
+        !self.settled && self.passes < PASSES && self.ran_empty == 0 && !used.is_empty() && comes_to_charge
+    }
+
+    fn pass(
         args: &Args,
         Case { size, seed }: Case,
+        before: Option<&Sample>,
         stop: &AtomicBool,
     ) -> Result<Option<Self>, Failure> {
         let mut stop = || stop.load(Ordering::Relaxed);
@@ -85,7 +126,17 @@ impl Sample {
             robots: Some(size.robots),
             ..args.options()
         };
-        let (input, operations) = Input::read_with(args, &options, size.chargers)?;
+        let (mut input, operations) = Input::read_with(args, &options, size.chargers)?;
+        for (named, levels) in input
+            .scenario
+            .robots
+            .iter_mut()
+            .zip(before.iter().flat_map(|it| &it.levels))
+        {
+            if let Some([start, end]) = levels {
+                named.robot.charged(end.max(start.min(LEAST_LEVEL)))?;
+            }
+        }
         let scenario = &input.scenario;
         if scenario.robots.len() < size.robots {
             return Err(format!("the problem has only {}", counted(scenario.robots.len(), "robot")).into());
@@ -106,6 +157,7 @@ impl Sample {
             run.figures(&input),
             charging_owed(scenario, &run.sim, &bodies, charging_time),
         );
+        let from_first_charge = owed / (owed + figures.robot_time.charging).max(1.0);
         Ok(Some(Sample {
             seed,
             tasks: summary.tasks,
@@ -115,7 +167,10 @@ impl Sample {
             arrived: orders.len(),
             least_backlog: least_backlog(&orders),
             stalled: stalled(&orders, summary.duration),
-            from_first_charge: owed / (owed + figures.robot_time.charging).max(1.0),
+            from_first_charge,
+            passes: before.map_or(1, |it| it.passes + 1),
+            settled: from_first_charge <= SETTLED,
+            levels: levels(scenario, &run.sim),
             figures,
         }))
     }
@@ -173,6 +228,17 @@ fn stalled(orders: &[[f64; 2]], now: f64) -> usize {
     open.iter()
         .filter(|[arrival, _]| now - arrival > 2.0 * slowest)
         .count()
+}
+
+/// For each robot with a battery, its level at the start and now. Without chargers, the batteries can never settle.
+fn levels(scenario: &Scenario, sim: &Sim) -> Vec<Option<[f64; 2]>> {
+    if chargers::count(scenario) == 0 {
+        return Vec::new();
+    }
+    let robots = scenario.robots.iter().zip(sim.robots());
+    robots
+        .map(|(named, now)| Some([named.robot.battery()?.level(), now.charge?]))
+        .collect()
 }
 
 /// The seconds of charging that would give the fleet the charge with which it began.

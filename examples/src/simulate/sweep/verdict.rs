@@ -14,8 +14,6 @@ const NEARLY: f64 = 0.95;
 const CHOKED: f64 = 0.2;
 /// Robots that are idle for this share of their time are not too few.
 const IDLE: f64 = 0.4;
-/// A run that takes more of its energy from the first charge is too short to count chargers.
-const FIRST_CHARGE: f64 = 0.25;
 /// Fewer orders say little.
 const FEW: usize = 30;
 
@@ -37,7 +35,13 @@ impl Verdict {
         let (text, why) = match best {
             None => ("No run has ended.".into(), Vec::new()),
             Some(row) if smallest.is_some() => (
-                format!("The smallest fleet that keeps up: {}.", row.size),
+                match from_first_charge(row) {
+                    None => format!("The smallest fleet that keeps up: {}.", row.size),
+                    Some(_) => format!(
+                        "The smallest fleet that keeps up: {}. But its batteries have not settled, so it may not last a shift.",
+                        row.size
+                    ),
+                },
                 why_this(row, rows),
             ),
             Some(_) if interrupted => ("No fleet has kept up with all seeds.".into(), Vec::new()),
@@ -226,10 +230,13 @@ fn time(row: &Row) -> impl Iterator<Item = String> {
     lines.map(|(title, parts)| format!("{title}: {}.", parts.join(", ")))
 }
 
+/// If the batteries have not settled with every seed, the share of the energy that was never charged back.
+fn from_first_charge(row: &Row) -> Option<f64> {
+    Spread::over(&row.runs, |run| (!run.settled).then_some(run.from_first_charge)).map(|share| share.mean)
+}
+
 /// Why the runs of `best` may not be like a whole day.
 fn cautions(plan: &Plan, best: &Row, rows: &[Row]) -> impl Iterator<Item = String> {
-    let stored =
-        Spread::over(&best.runs, |run| Some(run.from_first_charge)).filter(|it| it.mean > FIRST_CHARGE);
     let is_pool = plan.criterion.demand == Demand::Pool;
     let dry = rows
         .iter()
@@ -241,7 +248,7 @@ fn cautions(plan: &Plan, best: &Row, rows: &[Row]) -> impl Iterator<Item = Strin
         .map(|run| run.figures.throughput);
     let all = [
         rates.any(|rate| rate.until <= rate.warm_up).then(|| "A run ended within its warm-up, so its rate is 0. Give a shorter --warm-up.".into()),
-        stored.map(|it| format!("{:.0} % of the energy was never charged back. A longer shift may need more chargers and robots.", it.mean * 100.0)),
+        from_first_charge(best).map(|share| format!("The batteries have not settled: {:.0} % of the energy was never charged back. Give the orders of a whole shift, or start the robots with a lower `level`.", share * 100.0)),
         dry.map(|row| format!("With {} the pool ran out of orders, which lowers the rate. Give it more.", row.size)),
         is_short.then(|| format!("Fewer than {FEW} orders arrived in a run. Give a longer --duration.")),
     ];
