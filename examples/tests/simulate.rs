@@ -3,6 +3,7 @@
 mod alone;
 mod appointments;
 mod cores;
+mod corridors;
 mod energy;
 mod events;
 mod figures;

@@ -114,7 +114,10 @@ impl TrafficTable {
     /// Names the field that is wrong.
     pub fn roadmap(&self, map: &SiteMap) -> Result<SiteRoadmap, Wrong> {
         let (plain, wider) = self.rooms(map)?;
-        let roadmap = self.roadmap_for(map, wider.unwrap_or(plain))?;
+        let radius = wider.unwrap_or(plain);
+        let roadmap = self
+            .along_walls(map, radius)
+            .map_or_else(|| self.roadmap_for(map, radius), Ok)?;
         Ok(roadmap.through_places().unwrap_or(roadmap))
     }
 
@@ -125,12 +128,23 @@ impl TrafficTable {
         let plain = self.roadmap_for(map, room)?;
         let better = match wider {
             Some(_) => Some(self.roadmap(map)?),
-            None => plain.through_places(),
+            None => match self.along_walls(map, room) {
+                Some(roadmap) => roadmap.through_places().or(Some(roadmap)),
+                None => plain.through_places(),
+            },
         };
         Ok(match better {
             Some(better) => (better, Some(plain)),
             None => (plain, None),
         })
+    }
+
+    /// Vehicles that keep to a track get nothing from the floor beside it.
+    fn along_walls(&self, map: &SiteMap, radius: f64) -> Option<SiteRoadmap> {
+        match self.whole_edges {
+            Some(true) => None,
+            _ => map.roadmap_along_walls(Some(radius)),
+        }
     }
 
     fn roadmap_for(&self, map: &SiteMap, radius: f64) -> Result<SiteRoadmap, Wrong> {

@@ -10,15 +10,20 @@ use petgraph::algo::kosaraju_scc;
 use petgraph::graph::{DiGraph, NodeIndex};
 
 use super::kinds::Kinds;
-use super::roadmap::Roadmap;
+use super::order::Closure;
+use super::roadmap::{Line, Roadmap};
 use super::rules::Rules;
+use super::table::Base;
 use super::ways::fewest_lanes;
 use crate::condition::Blockage;
 use crate::ids::RobotId;
 use crate::load::Load;
-use crate::place::Place;
+use crate::place::{Place, Point};
 use crate::sorted::{Sort, SortedMap};
 use crate::task::Stop;
+
+/// A part of up to this many vertices is so small that its places all lie at its edge.
+const POCKET: usize = 8;
 
 /// For each robot that may not take all lanes: its kind, and the vertex that stands for its part of that kind's lanes.
 pub(super) type Fits = SortedMap<RobotId, (u8, u32)>;
@@ -32,12 +37,33 @@ pub(crate) struct Division {
     fits: Fits,
     /// By vertex.
     parts: Vec<u32>,
+    /// By part: the number of its vertices.
+    sizes: Vec<usize>,
     main: u32,
     /// The pairs of parts with an open lane from the first to the second, in order.
     links: Vec<[u32; 2]>,
-    /// By part: a barred lane on the way from the main part, and one on the way back.
+    /// By part: a barred lane on the way from the main part, and one on the way back. The last part has no vertices. It
+    /// stands for the places that no robot can serve.
     bars: [Vec<Option<u32>>; 2],
     barred: SortedMap<u32, Blockage>,
+    obstacles: Obstacles,
+}
+
+/// What bars the lanes of a division, and straight lines over open floor too.
+#[derive(Clone, Default, PartialEq, Debug)]
+pub(super) struct Obstacles {
+    pub(super) closures: Vec<Closure>,
+    /// The robots that will not move.
+    pub(super) fixed: Vec<(RobotId, Base)>,
+}
+
+impl Obstacles {
+    fn bar(&self, line: Line, radius: f64) -> bool {
+        self.closures
+            .iter()
+            .any(|closure| closure.bars_line(line, radius))
+            || self.fixed.iter().any(|(_, base)| base.touches(line, radius))
+    }
 }
 
 impl PartialEq for Division {
@@ -56,7 +82,12 @@ impl Hash for Division {
 
 impl Division {
     /// Divides the roadmap without the `barred` lanes. It takes three searches of the roadmap.
-    pub(super) fn new(number: u64, kinds: Arc<Kinds>, fits: Fits, barred: SortedMap<u32, Blockage>) -> Self {
+    pub(super) fn new(
+        number: u64,
+        kinds: Arc<Kinds>,
+        fits: Fits,
+        (barred, obstacles): (SortedMap<u32, Blockage>, Obstacles),
+    ) -> Self {
         let roadmap = &kinds.rules.roadmap;
         let open = (0..roadmap.lane_count() as u32).filter(|lane| !barred.contains_key(lane));
         let open = open.map(|lane| [roadmap.lane(lane).from, roadmap.lane(lane).to]);
@@ -80,17 +111,23 @@ impl Division {
         links.dedup();
         let bars = [true, false].map(|is_outward| {
             let bars = first_bars(roadmap, groups[main][0].index() as u32, is_outward, &barred);
-            groups.iter().map(|group| bars[group[0].index()]).collect()
+            groups
+                .iter()
+                .map(|group| bars[group[0].index()])
+                .chain([None])
+                .collect()
         });
         Division {
             number,
             kinds,
             fits,
             parts,
+            sizes: groups.iter().map(Vec::len).collect(),
             main: main as u32,
             links,
             bars,
             barred,
+            obstacles,
         }
     }
 
@@ -151,14 +188,44 @@ impl Division {
         self.main
     }
 
-    pub(super) fn part_of_vertex(&self, vertex: u32) -> u32 {
-        self.parts[vertex as usize]
+    /// The part of a `point` that is served from `vertex`. If barred lanes leave that vertex in a small pocket, a straight line over
+    /// open floor may still join the point to a larger part.
+    pub(super) fn part_at(&self, point: Point, vertex: u32) -> u32 {
+        let (own, roadmap) = (self.parts[vertex as usize], &self.rules().roadmap);
+        let size = |part: &u32| self.sizes[*part as usize];
+        if own == self.main || size(&own) > POCKET || !self.has_bars() {
+            return own;
+        }
+        let is_clear = |anchor: &u32| {
+            !self
+                .obstacles
+                .bar([roadmap.point(*anchor), point], roadmap.radius())
+        };
+        let joined = self.kinds.anchors(0, point).filter(is_clear);
+        let parts = joined.map(|anchor| self.parts[anchor as usize]);
+        parts.chain([own]).max_by_key(size).unwrap_or(own)
     }
 
     /// The part from which a stop is served, unless that is the main one, or the stop has no vertex.
     pub(crate) fn side_part(&self, stop: Place) -> Option<u32> {
-        let point = stop.point().filter(|_| self.bars[0].len() > 1)?;
-        Some(self.part_of_vertex(self.rules().vertex_for(point)?)).filter(|part| *part != self.main)
+        if self.nowhere() == 1 {
+            return None;
+        }
+        let point = stop.point()?;
+        let part = self.part_at(point, self.rules().vertex_for(point)?);
+        (part != self.main).then_some(part)
+    }
+
+    /// If `stop` has no vertex, a part to which no way leads.
+    pub(crate) fn part_without_vertex(&self, stop: Place) -> Option<u32> {
+        let (point, rules) = (stop.point()?, self.rules());
+        let vertex = rules.roadmap.vertex_at(point).or_else(|| rules.vertex_for(point));
+        vertex.is_none().then(|| self.nowhere())
+    }
+
+    /// The last part, which has no vertices.
+    fn nowhere(&self) -> u32 {
+        self.bars[0].len() as u32 - 1
     }
 
     /// Each of up to 128 `parts`, with a bit for each of them to which a way leads from it.
@@ -201,6 +268,9 @@ impl Division {
 
     /// Why no way leads from one part to another.
     pub(crate) fn cause(&self, [from, to]: [u32; 2]) -> Blockage {
+        if to == self.nowhere() {
+            return Blockage::NoWay;
+        }
         let lane = self.bars[0][to as usize].or(self.bars[1][from as usize]);
         lane.map_or(Blockage::NoWay, |lane| self.barred[&lane].clone())
     }

@@ -5,7 +5,7 @@ use alloc::vec;
 use alloc::vec::Vec;
 
 use super::planner::{KINDS, Mix};
-use super::roadmap::{Floor, Line, Roadmap, discs_overlap};
+use super::roadmap::{Floor, Line, Roadmap, VertexUse, discs_overlap};
 use super::rules::Rules;
 use super::table::{Base, Position};
 use super::zones::Zones;
@@ -190,7 +190,11 @@ impl Kinds {
             let into_hub = self.zones.planned.lanes_to(planned.to).iter();
             // One that has grown in there leaves by the lanes that it fits.
             let from_outside = into_hub.filter(|lane| self.zones.planned.lane(**lane).from != planned.to);
-            for lane in from_outside.filter(|_| planned.from == planned.to).chain([&lane]) {
+            // Between the two sides of a door lies a centre line for large robots, so the sides do not matter.
+            let is_side = |end| matches!(roadmap.use_of(end), VertexUse::OneDirection(_));
+            let is_needed = !is_side(roadmap.lane(lane).from) && !is_side(roadmap.lane(lane).to);
+            let shuts_hub = planned.from == planned.to && is_needed;
+            for lane in from_outside.filter(|_| shuts_hub).chain([&lane]) {
                 self.mix.shut[*lane as usize] |= 1 << number;
             }
         }

@@ -53,7 +53,7 @@ pub(crate) use pace::Pace;
 pub use planner::{Aim, Heading, Move, Mover, Planner, PlannerSettings, Spacing};
 #[cfg(feature = "sim")]
 pub(crate) use roadmap::discs_overlap;
-pub use roadmap::{Capacity, Flaw, Floor, Lane, Roadmap, RoadmapBuilder};
+pub use roadmap::{Capacity, Flaw, Floor, Lane, Roadmap, RoadmapBuilder, VertexUse};
 pub(crate) use roadmap::{along, is_on, nearest_on, reaches};
 #[cfg(feature = "sim")]
 pub(crate) use rules::Defect;

@@ -207,7 +207,8 @@ impl Rules {
     }
 
     /// Sets how far a stop may be from the vertex at which a robot serves it, 0.5 m in new rules. That holds where
-    /// the robot cannot drive to the stop itself, over [open floor](Self::with_walls). A task fails at a stop without either.
+    /// the robot cannot drive to the stop itself, over [open floor](Self::with_walls). A task with a stop that has neither is
+    /// not begun, or fails at once.
     /// Call this before [`with_parking`](Self::with_parking) and
     /// [`with_stations`](Self::with_stations).
     ///

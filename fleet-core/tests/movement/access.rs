@@ -6,8 +6,8 @@ use fleet_core::movement::{Closure, FloorOrder, Roadmap, Rules};
 use fleet_core::sim::{Arrivals, Blocker, BodyModel, Breakdown, Setup, Sim};
 use fleet_core::travel::{Dynamics, Euclidean, GridMap, GridTravel};
 use fleet_core::{
-    Blockage, Config, Load, Node, NodeId, Phase, Place, Point, Robot, RobotId, RobotSpec, Stop, Strategy,
-    SubmitError, Task, TaskId, TaskSpec, Time, Waiting,
+    Blockage, Condition, Config, Load, Node, NodeId, Phase, Place, Point, Robot, RobotId, RobotSpec, Stop,
+    Strategy, SubmitError, Task, TaskId, TaskSpec, Time, Waiting,
 };
 
 const STRATEGIES: [Strategy; 3] = [Strategy::Centralized, Strategy::Distributed, Strategy::Hybrid];
@@ -54,6 +54,17 @@ fn site(
     dead: Option<usize>,
     tasks: Vec<(u64, TaskSpec)>,
 ) -> Sim {
+    site_with(rules(rows), rows, strategy, starts, dead, tasks)
+}
+
+fn site_with(
+    rules: Rules,
+    rows: [&str; 3],
+    strategy: Strategy,
+    starts: &[Spot],
+    dead: Option<usize>,
+    tasks: Vec<(u64, TaskSpec)>,
+) -> Sim {
     let body = |(k, start): (usize, &Spot)| {
         let mut spec = RobotSpec::new(robot(k), Place::Point(point(*start)));
         spec.capacity = vec![1.0];
@@ -74,7 +85,7 @@ fn site(
         at: Time::from_secs(3),
         repair: None,
     }));
-    Sim::new(setup).unwrap().with_movement(rules(rows)).unwrap()
+    Sim::new(setup).unwrap().with_movement(rules).unwrap()
 }
 
 fn run_until(sim: &mut Sim, second: u64) {
@@ -316,4 +327,52 @@ fn a_team_is_refused_whose_robots_would_stand_on_one_vertex() {
         let refusal = is_refused.then_some(SubmitError::TeamTooNear(TaskId::from_u128(1)));
         assert_eq!(results, [None, refusal]);
     }
+}
+
+#[test]
+fn an_idle_robot_parks_where_a_way_leads_and_not_at_the_nearest_place() {
+    let mut sim = site_with(
+        rules(ROOMS)
+            .with_parking(&[point((2, 1)), point((14, 1))])
+            .unwrap()
+            .with_stations(&[point((6, 1))]),
+        ROOMS,
+        Strategy::Centralized,
+        &[(14, 1)],
+        None,
+        vec![(10, errand(1, (6, 1)))],
+    );
+    run_until(&mut sim, 8);
+    close(&mut sim, (3, 1));
+    run_until(&mut sim, 60);
+    assert_eq!(state(&sim, 1).0, Phase::Done);
+    assert_eq!(sim.bodies().next().unwrap().place, Some(point((14, 1)).into()));
+}
+
+#[test]
+fn a_robot_that_tries_each_side_of_a_pallet_stays_blocked() {
+    let tasks = vec![(3, errand(1, (6, 1)).only_for(robot(0)))];
+    let mut sim = site(
+        ["..............."; 3],
+        Strategy::Centralized,
+        &[(12, 1)],
+        None,
+        tasks,
+    );
+    sim.set_bodies(BodyModel::new(Dynamics::new(0.5, 1.5).unwrap()));
+    sim.add_blocker(Blocker::pallet(point((6, 1)), 0.3).unwrap());
+    let mut places = Vec::new();
+    for second in 50..200 {
+        run_until(&mut sim, second);
+        let condition = chief(&sim).condition(sim.now(), robot(0));
+        assert!(
+            matches!(condition, Some(Condition::Blocked(_))),
+            "{second} s: {condition:?}"
+        );
+        places.extend(sim.bodies().filter_map(|body| body.place?.point()));
+    }
+    assert!(
+        places.iter().any(|place| place.distance(places[0]) > 1.0),
+        "it never tried another side"
+    );
 }

@@ -95,6 +95,12 @@ fn robots_pass_a_single_lane_in_groups() {
 }
 
 #[test]
+fn a_crowd_at_both_ends_of_a_single_lane_keeps_its_groups() {
+    let ([few, _], [many, _]) = (LANE.cost(16, 4), LANE.cost(30, 4));
+    assert!(many < few, "{few} s, then {many} s");
+}
+
+#[test]
 fn a_crowd_neither_slows_a_door_down_nor_drives_to_and_fro() {
     let ([few, direct], [many, metres]) = (DOOR.cost(5, 8), DOOR.cost(20, 2));
     assert!(many < 1.1 * few, "{few} s, then {many} s");

@@ -64,7 +64,7 @@ fn counting_from(of_site: &SiteRoadmap, corner: Point) -> Result<Roadmap, Invali
         let point = moved(roadmap.point(vertex));
         match of_site.has_whole_edges() {
             true => builder.node(point)?,
-            false => builder.vertex(point)?,
+            false => builder.vertex_for(point, roadmap.use_of(vertex))?,
         };
     }
     for number in 0..roadmap.lane_count() as u32 {

@@ -69,6 +69,17 @@ impl<'a> Clearance<'a> {
         Point::new((k % self.width) as f64, (k / self.width) as f64)
     }
 
+    /// The number of the point that is nearest to a position, unless that lies outside the map.
+    pub(super) fn nearest(&self, point: Point) -> Option<usize> {
+        let [x, y] = [point.x(), point.y()].map(|it| (it + 0.5) as usize);
+        let k = y.saturating_mul(self.width).saturating_add(x);
+        (point.x().min(point.y()) >= 0.0 && x < self.width && k < self.fits.len()).then_some(k)
+    }
+
+    pub(super) fn fits_near(&self, point: Point) -> bool {
+        self.nearest(point).is_some_and(|k| self.fits[k])
+    }
+
     pub(super) fn of_metres(&self, point: Point) -> Point {
         let (origin, half) = (self.grid.origin, self.grid.size / 2.0);
         Point::new((point.x() - origin.x()) / half, (point.y() - origin.y()) / half)

@@ -24,8 +24,8 @@ pub(super) fn add_cells(
     let shift = |point: Point| network.plane.point(Spot { level, point });
     let mut numbers = vec![0; derived.points.len()];
     for (number, point) in numbers.iter_mut().zip(derived.points) {
-        if let Some(point) = point {
-            *number = builder.vertex(shift(point))?;
+        if let Some((point, usage)) = point {
+            *number = builder.vertex_for(shift(point), usage)?;
         }
     }
     for (from, to, way) in derived.roads {

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use fleet_core::Invalid;
 use fleet_core::movement::{Roadmap, RoadmapBuilder};
 
-use super::cells;
+use super::cells::{self, Course};
 use super::graph::{self, Lanes};
 use super::roads::Roads;
 use crate::SiteMap;
@@ -30,6 +30,7 @@ pub struct SiteRoadmap {
     pub(super) stops: BTreeMap<Spot, u32>,
     pub(super) roads: Arc<Roads>,
     has_whole_edges: bool,
+    course: Course,
 }
 
 impl SiteRoadmap {
@@ -65,9 +66,12 @@ impl SiteRoadmap {
         } else {
             BTreeSet::new()
         };
-        let through = self
-            .map
-            .derive_roadmap(Some(self.roadmap.radius()), &nodes, Places::DriveThrough);
+        let through = self.map.derive_roadmap(
+            Some(self.roadmap.radius()),
+            &nodes,
+            Places::DriveThrough,
+            self.course,
+        );
         through.ok().filter(|it| {
             it.lanes_from_places() > self.lanes_from_places()
                 && it.roadmap.vertex_count() >= self.roadmap.vertex_count()
@@ -104,7 +108,32 @@ impl SiteMap {
     /// # Errors
     /// If the radius is not from 0.01 to 100, or the roadmap would be [too large](Roadmap#limits).
     pub fn roadmap(&self, radius: Option<f64>) -> Result<SiteRoadmap, String> {
-        self.derive_roadmap(radius, &BTreeSet::new(), Places::DeadEnds)
+        self.derive_roadmap(radius, &BTreeSet::new(), Places::DeadEnds, Course::Upright)
+    }
+
+    /// Like [`roadmap`](Self::roadmap), with lanes that follow the walls of an occupancy map, at any angle. A corridor in which
+    /// two robots fit side by side gets a lane for each direction. Robots deliver much more on this roadmap, so prefer it.
+    ///
+    /// Returns `None` if no level is an occupancy map with cells smaller than the robot, or if the map gives no such roadmap.
+    /// [`roadmap`](Self::roadmap) then gives one, or says why it cannot.
+    pub fn roadmap_along_walls(&self, radius: Option<f64>) -> Option<SiteRoadmap> {
+        let radius = radius.or(self.radius()).unwrap_or(RADIUS);
+        let mut grids = self
+            .network()
+            .layout
+            .levels
+            .iter()
+            .filter_map(|level| level.grid.as_ref());
+        if !grids.any(|grid| cells::has_fine_cells(grid, radius)) {
+            return None;
+        }
+        self.derive_roadmap(
+            Some(radius),
+            &BTreeSet::new(),
+            Places::DeadEnds,
+            Course::AlongWalls,
+        )
+        .ok()
     }
 
     /// Like [`roadmap`](Self::roadmap), for vehicles that stop only at nodes. On the levels of the [`track`](Self::track), the vertices
@@ -113,7 +142,7 @@ impl SiteMap {
     /// # Errors
     /// As [`roadmap`](Self::roadmap).
     pub fn roadmap_of_whole_edges(&self, radius: Option<f64>) -> Result<SiteRoadmap, String> {
-        self.derive_roadmap(radius, &self.track_nodes(), Places::DeadEnds)
+        self.derive_roadmap(radius, &self.track_nodes(), Places::DeadEnds, Course::Upright)
     }
 
     fn track_nodes(&self) -> BTreeSet<Spot> {
@@ -125,6 +154,7 @@ impl SiteMap {
         radius: Option<f64>,
         nodes: &BTreeSet<Spot>,
         places: Places,
+        course: Course,
     ) -> Result<SiteRoadmap, String> {
         let network = self.network();
         let layout = &network.layout;
@@ -151,7 +181,7 @@ impl SiteMap {
             let here = here
                 .map(|spot| (spot.point, are_dead_ends || lifts.contains(spot)))
                 .collect();
-            let derived = cells::derive(grid, radius, builder.spacing(), &here).map_err(refuse)?;
+            let derived = cells::derive(grid, [radius, builder.spacing()], &here, course).map_err(refuse)?;
             stops.extend(graph::add_cells(network, level, derived, &mut builder).map_err(invalid)?);
         }
         for ([from, to], lane) in rides {
@@ -170,6 +200,7 @@ impl SiteMap {
             stops,
             roads: Arc::new(roads),
             has_whole_edges: !nodes.is_empty(),
+            course,
         })
     }
 }

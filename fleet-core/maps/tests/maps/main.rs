@@ -1,6 +1,7 @@
 //! Maps of all formats, through the public API.
 
 mod corrections;
+mod corridors;
 mod estimates;
 mod formats;
 mod grids;

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use fleet_core::Point;
 use fleet_core::movement::{Flaw, Floor, Roadmap};
-use fleet_maps::SiteMap;
+use fleet_maps::{SiteMap, SiteRoadmap};
 use rand::rngs::Xoshiro256PlusPlus;
 use rand::{RngExt, SeedableRng};
 use serde_json::{Value, json};
@@ -16,7 +16,7 @@ use crate::{parse, read, sample};
 const SIZE: f64 = 0.1;
 
 /// An occupancy map with these walls. `site` is the rest of its site file.
-fn occupancy((width, height): Cell, walls: &BTreeSet<Cell>, site: &str) -> SiteMap {
+pub(super) fn occupancy((width, height): Cell, walls: &BTreeSet<Cell>, site: &str) -> SiteMap {
     let cells = (0..height).rev().flat_map(|y| (0..width).map(move |x| (x, y)));
     let pixels: String = cells
         .map(|cell| if walls.contains(&cell) { "0 " } else { "1 " })
@@ -33,7 +33,7 @@ fn occupancy((width, height): Cell, walls: &BTreeSet<Cell>, site: &str) -> SiteM
     .unwrap()
 }
 
-fn places(points: &[Point]) -> String {
+pub(super) fn places(points: &[Point]) -> String {
     let lines = points.iter().enumerate();
     let lines =
         lines.map(|(k, point)| format!("places.p{k} = {{ x = {:?}, y = {:?} }}\n", point.x(), point.y()));
@@ -86,6 +86,19 @@ fn facts(map: &SiteMap, radius: f64) -> Value {
 
 #[test]
 fn derived_lanes_keep_from_walls_and_connect_what_the_floor_connects() {
+    check_drawn_walls(|map, radius| map.roadmap(Some(radius)).unwrap());
+}
+
+#[test]
+fn so_do_lanes_that_follow_the_walls() {
+    check_drawn_walls(|map, radius| {
+        let along_walls = map.roadmap_along_walls(Some(radius));
+        assert_eq!(along_walls.is_some(), 2.0 * radius > SIZE);
+        along_walls.unwrap_or_else(|| map.roadmap(Some(radius)).unwrap())
+    });
+}
+
+fn check_drawn_walls(derive: fn(&SiteMap, f64) -> SiteRoadmap) {
     let (mut joined, mut parted, mut flawed) = (0, 0, 0);
     for seed in 0..60 {
         let mut rng = Xoshiro256PlusPlus::seed_from_u64(seed);
@@ -106,9 +119,7 @@ fn derived_lanes_keep_from_walls_and_connect_what_the_floor_connects() {
             .collect();
         let stops: Vec<Cell> = (0..3).map(|_| fits[rng.random_range(0..fits.len())]).collect();
         let points: Vec<Point> = stops.iter().copied().map(at).collect();
-        let site = occupancy(size, &walls, &places(&points))
-            .roadmap(Some(radius))
-            .unwrap();
+        let site = derive(&occupancy(size, &walls, &places(&points)), radius);
         let roadmap = site.roadmap();
         for point in driven(roadmap) {
             assert!(

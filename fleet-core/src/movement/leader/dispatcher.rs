@@ -32,8 +32,11 @@ use crate::time::Time;
 
 /// One step begins no search after it has checked this many legs. It looks for better ways only within a tenth of that.
 const WORK: usize = 20_000;
-/// A better way must save this many seconds.
+/// A better way must save this many seconds, and the time of a stop.
 const GAIN: f64 = 1.5;
+/// On open floor it must save the time of this many stops. There is nearly always a slightly better way there, but the robots
+/// that it crosses must then brake, and look for better ways in turn.
+const STOPS_ON_OPEN_FLOOR: f64 = 15.0;
 /// The most seconds until a robot that waits looks for a way again.
 const REVIEW: f64 = 16.0;
 /// A robot that stands within this many moves of a gate waits for that gate. Robots stand only where moves end, so a
@@ -421,7 +424,13 @@ impl Dispatcher {
                 + drives
                     .map(|planned| planned.timing.pause + planned.timing.takes())
                     .sum::<f64>();
-            let latest = arrival - booking.body.gait.stop - GAIN;
+            let gait = booking.body.gait;
+            let stops = if gait.is_on_open_floor {
+                STOPS_ON_OPEN_FLOOR
+            } else {
+                1.0
+            };
+            let latest = arrival - stops * gait.stop - GAIN;
             let is_due = age >= REVIEW / 2.0 || (age >= GAIN && arrival > promised + GAIN);
             if trip.can_drive && is_due && free < latest && router.work < WORK / 10 {
                 (router.trips[slot].state, router.trips[slot].searched) =

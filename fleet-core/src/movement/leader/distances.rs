@@ -10,17 +10,13 @@ use super::booking::Body;
 use super::gait::Direction;
 use super::layout::Layout;
 use super::obstacles::Obstacles;
-use super::squares::Capsule;
 use crate::movement::kinds::Kinds;
-use crate::movement::planner::Bars;
 use crate::movement::table::Position;
 use crate::place::Point;
 use crate::sorted::SortedMap;
 
 /// The fields that are kept have at most this many distances together.
 const KEPT: usize = 16 << 20;
-/// A robot gets between the lanes and a point beside them over one of this many vertices.
-pub(super) const ANCHORS: usize = 9;
 
 #[derive(Debug)]
 pub(super) struct Field {
@@ -55,11 +51,6 @@ impl Distances {
             self.fields.retain(|_, (_, used)| *used > oldest);
         }
         let around_robots = around_robots && obstacles.with_robots.all().len() > obstacles.lanes.all().len();
-        let bars = if around_robots {
-            &obstacles.with_robots
-        } else {
-            &obstacles.lanes
-        };
         // Speeds within a quarter of each other agree on which speed limits matter.
         let key = (
             goal.point,
@@ -71,7 +62,7 @@ impl Distances {
         let (field, used) = self.fields.entry(key).or_insert_with(|| {
             *work += vertices;
             (
-                Arc::new(Field::new(goal, body, bars, (kinds, layout, obstacles))),
+                Arc::new(Field::new(goal, body, around_robots, (kinds, layout, obstacles))),
                 0,
             )
         });
@@ -92,23 +83,16 @@ impl Field {
     fn new(
         goal: Position,
         body: &Body,
-        bars: &Bars,
+        around_robots: bool,
         (kinds, layout, obstacles): (&Kinds, &Layout, &Obstacles),
     ) -> Self {
         let (roadmap, size) = (&kinds.rules.roadmap, kinds.mix.size(body.kind));
-        let is_clear = |anchor: &u32| {
-            let line = [roadmap.point(*anchor), goal.point];
-            line[0] != line[1]
-                && !obstacles.bar_line(Capsule {
-                    line,
-                    radius: body.radius,
-                })
+        let anchors = obstacles.entrances(goal.point, body, around_robots, kinds);
+        let bars = if around_robots {
+            &obstacles.with_robots
+        } else {
+            &obstacles.lanes
         };
-        let anchors: Vec<u32> = kinds
-            .anchors(body.kind, goal.point)
-            .take(ANCHORS)
-            .filter(is_clear)
-            .collect();
         let mut is_barred = vec![false; roadmap.lane_count()];
         bars.lanes(size).for_each(|lane| is_barred[lane as usize] = true);
         let mut metres = vec![f32::INFINITY; roadmap.vertex_count()];

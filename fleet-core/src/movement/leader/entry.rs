@@ -6,9 +6,9 @@ use alloc::vec::Vec;
 
 use ordered_float::OrderedFloat;
 
-use super::distances::ANCHORS;
 use super::exits;
 use super::grants::{Applicant, Grants, Reason};
+use super::obstacles::ANCHORS;
 use super::spots::Spots;
 use crate::context::Context;
 use crate::movement::roadmap::{Floor, Line, Roadmap, rest_of, share_of};

@@ -15,6 +15,9 @@ const LEARNING: f64 = 0.15;
 const SLOWEST: f64 = 6.0;
 /// The body is behind its stopping point by this share of what a stop costs: by half, and by more while it brakes.
 const TAIL: f64 = 0.6;
+/// On open floor, plans count only this share. The search would always find a way around the rest, but its corners cost the
+/// next robot more than slowing down does.
+const TAIL_ON_OPEN_FLOOR: f64 = 0.3;
 
 /// A direction as a vector of length 1, or of length 0 if it is unknown.
 #[derive(Clone, Copy, Default, Debug)]
@@ -32,6 +35,11 @@ impl Direction {
 
     pub(super) fn is_same(self, other: Direction) -> bool {
         self.cosine(other) > 1.0 - 1e-12
+    }
+
+    /// Whether it is more than 120 degrees from a `heading`. A robot that only crosses a lane is not against it.
+    pub(super) fn is_against(self, [x, y]: [f64; 2]) -> bool {
+        self.cosine(Direction(x, y)) < -0.5
     }
 
     /// The radians between the two, within a tenth of them. An unknown direction is a right angle away.
@@ -70,6 +78,8 @@ pub(super) struct Gait {
     pub(super) speed: f64,
     /// Whether the body stops at any bend.
     pub(super) stops_at_ends: bool,
+    /// Whether it may leave the lanes where it is.
+    pub(super) is_on_open_floor: bool,
     /// The seconds that it loses to brake and set out again, and to turn by a radian.
     pub(super) stop: f64,
     turn: f64,
@@ -80,6 +90,7 @@ impl Default for Gait {
         Gait {
             speed: 1.0,
             stops_at_ends: false,
+            is_on_open_floor: false,
             stop: 1.5,
             turn: 0.7,
         }
@@ -146,7 +157,12 @@ impl Gait {
 
     /// For this long after the stopping point has left a piece of floor, no other robot gets that.
     pub(super) fn tail(&self) -> f64 {
-        TAIL * self.stop + LATENCY
+        let share = if self.is_on_open_floor {
+            TAIL_ON_OPEN_FLOOR
+        } else {
+            TAIL
+        };
+        share * self.stop + LATENCY
     }
 
     /// The body has turned by `angle`, has driven straight to a stand, and has `lost` these seconds against its full speed.

@@ -21,6 +21,8 @@ use crate::sorted::{Sort, SortedMap, SortedSet};
 
 /// A turn is due this many seconds before it comes. The gate then admits its robot.
 const EARLY: f64 = 8.0;
+/// An admitted robot that would still wait this many seconds has missed its turn.
+const MISSED: f64 = 1.5 * EARLY;
 /// This many robots go before the one that has waited longest, and as many urgent ones.
 const GROUP: u32 = 10;
 
@@ -232,6 +234,30 @@ impl Gates<'_> {
         };
         let (.., slot, is_due) = queue(gate, self.trips).zip(arrivals).filter_map(rank).min()?;
         is_due.then_some(slot)
+    }
+
+    /// Whether a robot that the gate has admitted would only get through long after its turn, behind oncoming robots.
+    ///
+    /// The gap that it was admitted for was too short, or it has lost its way. At the end of the timetable it would begin a
+    /// group of its own, and cut off the group before it. So it goes back into the queue, and passes with the next group.
+    pub(super) fn has_missed_turn(&self, slot: usize, visit: &Visit) -> bool {
+        let Some((exit, _)) = visit.convoy else {
+            return false;
+        };
+        // The robot that has waited longest always gets through, or it could miss one turn after another.
+        let is_oldest = || {
+            let own = self.trips[slot].queued_since;
+            own.is_some_and(|own| queue(visit.gate, self.trips).all(|(.., since)| own <= since))
+        };
+        let follows_oncoming = || {
+            let visitors = self.visitors(visit.gate);
+            let last = visitors
+                .iter()
+                .rfind(|(other, its)| *other != slot && its.span[0] < visit.span[0]);
+            last.and_then(|(_, its)| its.convoy)
+                .is_some_and(|(its_exit, _)| its_exit != exit)
+        };
+        matches!(visit.gate, Gate::Passage(_)) && visit.waited > MISSED && !is_oldest() && follows_oncoming()
     }
 
     /// Whether the robot may make this `visit` without a look at the queue.

@@ -6,7 +6,7 @@ use petgraph::unionfind::UnionFind;
 
 use crate::computation::Slicer;
 use crate::movement::kinds::Kinds;
-use crate::movement::roadmap::{Floor, Roadmap};
+use crate::movement::roadmap::{Floor, Roadmap, VertexUse, discs_overlap};
 use crate::place::Point;
 use crate::sorted::{Sort, SortedMap};
 
@@ -43,6 +43,8 @@ pub(super) struct Vertex {
     pub(super) is_open: bool,
     /// Whether no robot comes the other way.
     pub(super) is_one_way: bool,
+    /// Whether a robot here and one on a neighbour would lock each other in. No robot is sent here to wait.
+    pub(super) is_trap: bool,
     /// How many vertices a robot can still drive around on from here.
     pub(super) room: u32,
 }
@@ -66,13 +68,14 @@ impl Layout {
     pub(super) async fn new(kinds: &Kinds, slicer: &mut Slicer) -> Self {
         let (roadmap, zones) = (&kinds.rules.roadmap, &kinds.zones);
         let all = || 0..roadmap.vertex_count();
-        let (mut next, mut is_wide) = (Vec::new(), Vec::new());
+        let (mut next, mut is_wide, mut traps) = (Vec::new(), Vec::new(), Vec::new());
         for vertex in all() {
             next.push(neighbours(roadmap, vertex as u32));
             slicer.count(1, 200).await;
         }
         for vertex in all() {
-            let is_in_a_square = is_in_a_square(&next, vertex);
+            traps.push(is_trap(kinds, vertex as u32));
+            let is_in_a_square = !traps[vertex] && is_in_a_square(&next, vertex);
             is_wide.push(
                 !zones.contain(vertex as u32) && (is_in_a_square || has_floor_around(kinds, vertex as u32)),
             );
@@ -101,7 +104,7 @@ impl Layout {
             let mut around = next[vertex].iter().chain([&vertex]);
             if zones.contains_key(&Floor::Vertex(vertex as u32)) {
                 Footing::InZone
-            } else if leads_through(&vertex) {
+            } else if leads_through(&vertex) || roadmap.use_of(vertex as u32) != VertexUse::Any {
                 Footing::Blocking
             } else if is_narrow(vertex) {
                 Footing::Aside
@@ -126,6 +129,7 @@ impl Layout {
                 is_wide: is_wide[vertex],
                 is_open: kinds.rules.is_open_at(roadmap.point(vertex as u32)),
                 is_one_way: is_one_way(vertex),
+                is_trap: traps[vertex],
                 room,
             });
             slicer.count(1, 1_000).await;
@@ -161,6 +165,27 @@ fn neighbours(roadmap: &Roadmap, vertex: u32) -> Vec<usize> {
     ends.order();
     ends.dedup();
     ends
+}
+
+/// Whether robots on `vertex` and on a neighbour would each stand on all lanes by which the other could leave. That happens where
+/// the way out of a dead end leads over a lane that only leads in.
+fn is_trap(kinds: &Kinds, vertex: u32) -> bool {
+    let (rules, roadmap) = (&kinds.rules, &kinds.rules.roadmap);
+    let bars_all = |standing: u32, leaving: u32| {
+        let here = [roadmap.point(standing); 2];
+        let mut lanes = roadmap.lanes_from(leaving).iter();
+        lanes.all(|lane| {
+            roadmap
+                .lines(Floor::Lane(*lane))
+                .any(|line| discs_overlap(line, here, roadmap.radius()))
+        })
+    };
+    let mut next = roadmap
+        .lanes_from(vertex)
+        .iter()
+        .map(|lane| roadmap.lane(*lane).to);
+    next.any(|other| bars_all(other, vertex) && bars_all(vertex, other))
+        && !rules.is_open_at(roadmap.point(vertex))
 }
 
 /// Whether two lanes from `vertex` meet again after at most one more each, as in a lattice.

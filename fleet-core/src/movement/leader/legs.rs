@@ -7,6 +7,7 @@ use super::gait::{Direction, Timing};
 use super::layout::{Gate, Layout};
 use super::marks::cut;
 use super::obstacles::Obstacles;
+use super::sides::Sides;
 use super::squares::Capsule;
 use super::timetable::{ALWAYS, Busy, Seeker, Timetable, Yields};
 use crate::movement::kinds::Kinds;
@@ -34,6 +35,7 @@ pub(super) struct Terrain<'a> {
     pub(super) kinds: &'a Kinds,
     pub(super) layout: &'a Layout,
     pub(super) obstacles: &'a Obstacles,
+    pub(super) sides: &'a Sides,
     pub(super) timetable: &'a Timetable,
     pub(super) seeker: &'a Seeker,
     pub(super) body: Body,
@@ -85,6 +87,22 @@ impl Terrain<'_> {
             .chain(passage)
             .filter_map(|gate| self.tolls.get(&gate))
             .sum()
+    }
+
+    /// What the robot pays for being in the way of oncoming robots on `leg`.
+    pub(super) fn price_of_side(&self, leg: Leg, [from, to]: [Position; 2]) -> f64 {
+        let (roadmap, line) = (&self.kinds.rules.roadmap, [from.point, to.point]);
+        let Some(mut nearby) = from.vertex.or(to.vertex) else {
+            return 0.0;
+        };
+        if !roadmap.has_uses() || matches!(leg, Leg::Lane(lane) if roadmap.lane(lane).by_lift) {
+            return 0.0;
+        }
+        let seconds = from.point.distance(to.point) / self.body.gait.speed / f64::from(self.count(line));
+        let prices = self
+            .pieces(line)
+            .map(|piece| self.sides.price(piece, &mut nearby, self.now, roadmap));
+        seconds * prices.sum::<f64>()
     }
 
     /// The seconds of `leg` for a robot that faces in the direction `before`, and its direction afterwards.

@@ -23,6 +23,7 @@ mod roster;
 mod rounds;
 mod router;
 mod search;
+mod sides;
 mod spots;
 mod squares;
 mod survey;

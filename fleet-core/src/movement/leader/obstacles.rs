@@ -2,7 +2,7 @@
 
 use alloc::vec::Vec;
 
-use super::booking::{Action, Move};
+use super::booking::{Action, Body, Move};
 use super::spots::Spots;
 use super::squares::Capsule;
 use crate::movement::kinds::Kinds;
@@ -10,6 +10,10 @@ use crate::movement::order::Closure;
 use crate::movement::planner::Bars;
 use crate::movement::roadmap::Line;
 use crate::movement::table::{Base, Table};
+use crate::place::Point;
+
+/// A robot gets between the lanes and a point beside them over one of this many vertices.
+pub(super) const ANCHORS: usize = 9;
 
 #[derive(Clone, Default, Debug)]
 pub(super) struct Obstacles {
@@ -76,6 +80,37 @@ impl Obstacles {
                 .sighted
                 .iter()
                 .any(|&(line, radius)| own.overlaps(&Capsule { line, radius }))
+    }
+
+    /// The nearest vertices from which `body` can drive straight to `goal`. Such a line may have to lead `around_robots`.
+    pub(super) fn entrances(&self, goal: Point, body: &Body, around_robots: bool, kinds: &Kinds) -> Vec<u32> {
+        let is_clear = |anchor: &u32| {
+            let line = [kinds.rules.roadmap.point(*anchor), goal];
+            self.is_clear(line, goal, body.radius, around_robots)
+        };
+        kinds
+            .anchors(body.kind, goal)
+            .filter(is_clear)
+            .take(ANCHORS)
+            .collect()
+    }
+
+    /// The nearest vertices to which `body` can drive straight from `start`.
+    pub(super) fn exits(&self, start: Point, body: &Body, kinds: &Kinds) -> impl Iterator<Item = u32> {
+        let is_clear = move |anchor: &u32| {
+            let line = [start, kinds.rules.roadmap.point(*anchor)];
+            self.is_clear(line, start, body.radius, true)
+        };
+        kinds.anchors(body.kind, start).filter(is_clear).take(ANCHORS)
+    }
+
+    /// A fixed robot at the `place` itself is in the way of every line. It does not count, since others queue for that place.
+    fn is_clear(&self, line: Line, place: Point, radius: f64, around_robots: bool) -> bool {
+        let is_in_the_way =
+            |(base, _): &(Base, f64)| base.touches(line, radius) && !base.touches([place; 2], radius);
+        line[0] != line[1]
+            && !self.bar_line(Capsule { line, radius })
+            && !(around_robots && self.fixed.iter().any(is_in_the_way))
     }
 
     pub(super) fn bar(&self, planned: &Move, kind: u8, kinds: &Kinds) -> bool {

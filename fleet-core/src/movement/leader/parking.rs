@@ -4,6 +4,8 @@ use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 use core::time::Duration;
 
+use ordered_float::OrderedFloat;
+
 use super::layout::Gate;
 use super::robots::Robots;
 use super::router::Router;
@@ -11,7 +13,7 @@ use super::trip::{Errand, State, Trip};
 use crate::movement::message::Intent;
 use crate::movement::roadmap::Floor;
 use crate::movement::table::Position;
-use crate::sorted::SortedSet;
+use crate::sorted::{Sort, SortedSet};
 use crate::time::Time;
 
 /// A robot often gets its next task at once. So it sets out for a parking place only after this time.
@@ -19,6 +21,11 @@ const LINGER: Duration = Duration::from_secs(5);
 
 /// Idle robots stay this many median lane lengths away from robots that people have put into one zone, so that those can come out.
 const FROM_A_CROWD: f64 = 3.0;
+
+/// Parking measures no more ways in a step that has done this much work. The next step finds the measured ones remembered.
+const WORK: usize = 10_000;
+/// A robot considers this many of the nearest free places.
+const PLACES: usize = 100;
 
 /// Gives an errand to each idle robot that should not stay where it is.
 pub(super) fn send_idle_robots(router: &mut Router, robots: &Robots, now: Time) {
@@ -83,7 +90,7 @@ pub(super) fn send_idle_robots(router: &mut Router, robots: &Robots, now: Time) 
             continue;
         };
         if let Some(place) = choose(
-            (router, tracked.kind.unwrap_or(0)),
+            (router, slot),
             &must_be_free,
             here,
             now.since(tracked.since),
@@ -99,15 +106,20 @@ pub(super) fn send_idle_robots(router: &mut Router, robots: &Robots, now: Time) 
     }
 }
 
-/// The vertex to which an idle robot of this `kind` on `here` should go, if any. `taken` has those that other robots stand on or
+/// The vertex to which the idle robot in `slot` on `here` should go, if any. `taken` has those that other robots stand on or
 /// go to. No robot parks on one that `must_be_free`.
 fn choose(
-    (Router { kinds, layout, .. }, kind): (&Router, u8),
+    (router, slot): (&mut Router, usize),
     must_be_free: &dyn Fn(&u32) -> bool,
     here: u32,
     idle: Duration,
     taken: &SortedSet<u32>,
 ) -> Option<u32> {
+    let (kinds, layout, kind) = (
+        router.kinds.clone(),
+        router.layout.clone(),
+        router.timetable[slot].body.kind,
+    );
     let (rules, roadmap) = (&kinds.rules, &kinds.rules.roadmap);
     let is_station = |vertex: &u32| rules.stations.binary_search(vertex).is_ok() || must_be_free(vertex);
     let is_parked = rules.parking.binary_search(&here).is_ok() && !must_be_free(&here);
@@ -115,15 +127,14 @@ fn choose(
         return None;
     }
     let has_room = |vertex: &u32| layout[*vertex].room == layout[here].room;
-    let metres = |vertex: &u32| roadmap.point(*vertex).distance(roadmap.point(here));
     let free = rules
         .parking
         .iter()
         .copied()
         .filter(|vertex| !taken.contains(vertex) && has_room(vertex) && !must_be_free(vertex))
         .filter(|vertex| !kinds.separates(kind, [here, *vertex]));
-    let nearest = free.min_by(|a, b| metres(a).total_cmp(&metres(b)));
-    if nearest.is_some() || !is_station(&here) {
+    let nearest = nearest_by_way(router, slot, free.collect());
+    if nearest.is_some() || !is_station(&here) || router.work >= WORK {
         return nearest;
     }
     let (mut seen, mut queue) = (SortedSet::from([here]), VecDeque::from([here]));
@@ -134,9 +145,32 @@ fn choose(
         let next = roadmap
             .lanes_from(vertex)
             .iter()
-            .filter(|lane| !kinds.mix.is_shut(**lane, kind))
+            .filter(|lane| !router.obstacles.bar_lane(**lane, kind, &kinds))
             .map(|lane| roadmap.lane(*lane).to);
         queue.extend(next.filter(|next| has_room(next) && seen.insert(*next)));
     }
     None
+}
+
+/// Of these `places`, the one to which the robot has the shortest way. On a large map, the work may end the comparison early.
+fn nearest_by_way(router: &mut Router, slot: usize, mut places: Vec<u32>) -> Option<u32> {
+    let (kinds, here) = (router.kinds.clone(), router.trips[slot].tip.point);
+    let straight = |place: u32| kinds.rules.roadmap.point(place).distance(here);
+    places.order_by_key(|place| OrderedFloat(straight(*place)));
+    let (mut nearest, mut least) = (None, f64::INFINITY);
+    for &place in places.iter().take(PLACES) {
+        // No way is shorter than the straight line, so the remaining places need not be measured.
+        if straight(place) >= least || router.work >= WORK {
+            break;
+        }
+        let metres = router.metres_to(slot, Position::of(place, &kinds.rules.roadmap));
+        if metres < least {
+            (nearest, least) = (Some(place), metres);
+        }
+    }
+    if nearest.is_none() && !places.is_empty() && router.work < WORK {
+        // The robot is cut off from them all. It looks again after a pause.
+        router.trips[slot].searched = router.now;
+    }
+    nearest
 }

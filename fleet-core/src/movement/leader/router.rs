@@ -12,6 +12,7 @@ use super::gates::{Gates, Groups, queue};
 use super::layout::{Gate, Layout};
 use super::legs::{INSTANT, Terrain};
 use super::obstacles::Obstacles;
+use super::sides::Sides;
 use super::squares::Capsule;
 use super::timetable::{ALWAYS, Busy, Seeker, Timetable, Yields};
 use super::trip::{Aim, State, Trip, Visit};
@@ -50,6 +51,7 @@ pub(super) struct Router {
     pub(super) kinds: Arc<Kinds>,
     pub(super) layout: Arc<Layout>,
     pub(super) obstacles: Obstacles,
+    pub(super) sides: Sides,
     pub(super) timetable: Timetable,
     /// By slot.
     pub(super) trips: Vec<Trip>,
@@ -68,6 +70,7 @@ impl Router {
             kinds,
             layout,
             obstacles: Obstacles::default(),
+            sides: Sides::default(),
             trips: Vec::new(),
             distances: Distances::default(),
             groups: Groups::default(),
@@ -102,10 +105,23 @@ impl Router {
         field
     }
 
-    /// Whether no lanes lead the robot to its stop, around the obstacles and the fixed robots.
+    /// The metres of the robot's way to `goal`, around the obstacles and the fixed robots. Infinite if there is none.
+    pub(super) fn metres_to(&mut self, slot: usize, goal: Position) -> f64 {
+        let (field, tip) = (self.field(slot, goal, true), self.trips[slot].tip);
+        let by_lanes = tip.vertex.map_or(f64::INFINITY, |start| field.at(start));
+        if by_lanes.is_finite() {
+            return by_lanes;
+        }
+        let exits = self
+            .obstacles
+            .exits(tip.point, &self.timetable[slot].body, &self.kinds);
+        exits.map(|exit| field.at(exit)).fold(f64::INFINITY, f64::min)
+    }
+
+    /// Whether no way leads the robot to its stop.
     pub(super) fn is_cut_off(&mut self, slot: usize) -> bool {
         let ends = self.trips[slot].stop().zip(self.trips[slot].tip.vertex);
-        ends.is_some_and(|(stop, start)| self.field(slot, stop, true).at(start).is_infinite())
+        ends.is_some_and(|(stop, _)| self.metres_to(slot, stop).is_infinite())
     }
 
     /// The vertex of the robot's stop, if another one works there for an unknown time, or will not move.
@@ -256,6 +272,7 @@ impl Router {
             kinds: &self.kinds,
             layout: &self.layout,
             obstacles: &self.obstacles,
+            sides: &self.sides,
             timetable: &self.timetable,
             seeker,
             body: self.timetable[slot].body,
@@ -363,6 +380,10 @@ impl Router {
 
     /// Returns whether the gate admits the robot. If not, that is in its queue.
     fn ask(&mut self, slot: usize, visit: Visit) -> bool {
+        if self.trips[slot].admitted.contains(&visit.gate) && self.gates().has_missed_turn(slot, &visit) {
+            self.trips[slot].queue(visit);
+            return false;
+        }
         // A robot counts in a zone from its booking on.
         let is_early = matches!(visit.gate, Gate::Zone(_)) && visit.span[0] > self.now + NEAR;
         if self.gates().is_free(slot, &visit)

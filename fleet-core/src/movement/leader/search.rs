@@ -10,7 +10,7 @@ use alloc::vec::Vec;
 use core::cmp::Reverse;
 
 use super::booking::Move;
-use super::distances::{ANCHORS, Field};
+use super::distances::Field;
 use super::gait::{Direction, Timing};
 use super::legs::{INSTANT, Leg, Terrain};
 use super::timetable::Busy;
@@ -18,8 +18,11 @@ use crate::movement::table::Position;
 
 /// A second in motion costs this much more than one of waiting. So a robot that has to wait stands.
 const MOTION: f64 = 0.3;
-/// The rest of a way counts this many times. That makes the search quick, and ways a little longer.
+/// On lanes, the rest of a way counts this many times. That makes the search quick, and ways a little longer. On open floor it
+/// would also miss straight lines, and each corner costs a stop.
 const HASTE: f64 = 1.1;
+/// On open floor, the stop at a corner costs this much more again. So a robot rather waits a moment than drives around another.
+const CORNER: f64 = 0.7;
 /// After each such number of legs, the rest counts half as much again.
 const PATIENCE: usize = 1500;
 /// The longest straight line, in usual lanes.
@@ -127,7 +130,12 @@ impl<'a> Search<'a> {
             }],
             items: Vec::new(),
             open: BinaryHeap::new(),
-            haste: (1.0 + MOTION) * HASTE,
+            haste: (1.0 + MOTION)
+                * if terrain.body.gait.is_on_open_floor {
+                    1.0
+                } else {
+                    HASTE
+                },
             numbers: vec![0; roadmap.vertex_count()],
             sites: vec![Site::default()],
             gaps: Vec::new(),
@@ -138,12 +146,10 @@ impl<'a> Search<'a> {
         let vertex = here.on_vertex(roadmap);
         if vertex.is_none_or(|vertex| terrain.layout[vertex].is_open) {
             let lanes = vertex.map_or(&[][..], |vertex| roadmap.lanes_from(vertex));
-            let is_new = |to: &u32| {
-                roadmap.point(*to) != here.point && lanes.iter().all(|lane| roadmap.lane(*lane).to != *to)
-            };
-            for anchor in kinds
-                .anchors(terrain.body.kind, here.point)
-                .take(ANCHORS)
+            let is_new = |to: &u32| lanes.iter().all(|lane| roadmap.lane(*lane).to != *to);
+            for anchor in terrain
+                .obstacles
+                .exits(here.point, &terrain.body, kinds)
                 .filter(is_new)
             {
                 let (leg, to) = (
@@ -314,12 +320,16 @@ impl<'a> Search<'a> {
         } else {
             MOTION
         };
+        let corner = match self.terrain.body.gait.is_on_open_floor {
+            true => CORNER * timing.pause,
+            false => 0.0,
+        };
         let start = (arrival.time + timing.pause).max(self.terrain.now);
         (
             start,
             timing,
             direction,
-            price + bend + MOTION * (timing.pause + timing.takes()),
+            price + bend + corner + MOTION * (timing.pause + timing.takes()),
         )
     }
 
@@ -381,7 +391,8 @@ impl<'a> Search<'a> {
             return;
         };
         let goes_straight_on = leaves <= start && before.arrival.direction.is_same(direction);
-        let (time, price) = (leaves + timing.takes(), price + more);
+        let time = leaves + timing.takes();
+        let price = price + more + terrain.price_of_side(leg, [before.arrival.at, to]);
         self.nodes.push(Node {
             arrival: Arrival {
                 at: to,

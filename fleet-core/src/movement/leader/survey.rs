@@ -10,12 +10,15 @@ use super::robots::Tracked;
 use super::waits::{BLOCKED, Scene};
 use crate::condition::{Blockage, Condition};
 use crate::ids::RobotId;
-use crate::movement::division::{Division, Fits};
+use crate::movement::division::{Division, Fits, Obstacles};
 use crate::movement::message::Intent;
-use crate::movement::order::Closure;
+use crate::movement::roadmap::is_on;
 use crate::movement::table::Base;
 use crate::sorted::SortedMap;
 use crate::time::Time;
+
+/// Within this many metres of where it was stopped, a robot still stands before the obstacle.
+const AT_OBSTACLE: f64 = 1.5;
 
 /// The floor at one moment.
 #[derive(Debug)]
@@ -37,8 +40,7 @@ pub(super) struct Surveyor {
     waits: (Waits, Time),
     /// The latest division, what it was made from, and how many there were.
     division: Option<Arc<Division>>,
-    closures: Vec<Closure>,
-    fixed: Vec<(RobotId, Base)>,
+    obstacles: Obstacles,
     fits: Fits,
     pub(super) divisions: u64,
 }
@@ -53,7 +55,10 @@ impl Surveyor {
         condition: &dyn Fn(RobotId) -> Option<Condition>,
     ) -> Option<Survey> {
         let (table, now) = (scene.table, scene.now);
-        if now < self.next && self.closures == table.head.closures && self.holders == table.bases.len() {
+        if now < self.next
+            && self.obstacles.closures == table.head.closures
+            && self.holders == table.bases.len()
+        {
             return None;
         }
         let holders = || {
@@ -77,6 +82,10 @@ impl Surveyor {
             // A gap in the radio is no reason to move tasks. A robot that is silent for longer has lost its own.
             let is_lost = tracked.report.is_none() || now.since(tracked.heard) > scene.config.lease.guard();
             let stands = match condition(robot) {
+                // A robot is still called blocked while it tries another side of an obstacle, but it does move then.
+                Some(Condition::Blocked(Blockage::Obstacle(drive))) => {
+                    base.lines().any(|line| is_on(drive.at, line, AT_OBSTACLE))
+                }
                 Some(Condition::Blocked(_)) => true,
                 None | Some(Condition::Silent { .. }) => false,
                 Some(condition) => condition.is_stuck() && tracked.intent() == Intent::Stand,
@@ -85,8 +94,10 @@ impl Surveyor {
                 fixed.push((robot, base.clone()));
             }
         }
-        if (&self.closures, &self.fixed) != (&table.head.closures, &fixed) {
-            (self.closures, self.fixed, self.division) = (table.head.closures.clone(), fixed, None);
+        let closures = table.head.closures.clone();
+        let obstacles = Obstacles { closures, fixed };
+        if obstacles != self.obstacles {
+            (self.obstacles, self.division) = (obstacles, None);
         }
         let fit = |(robot, base, tracked): (RobotId, &Base, &Tracked)| {
             let kind = tracked.kind.filter(|kind| *kind > 0)?;
@@ -110,7 +121,7 @@ impl Surveyor {
                 self.divisions,
                 dispatcher.kinds().clone(),
                 self.fits.clone(),
-                barred,
+                (barred, self.obstacles.clone()),
             );
             self.division = Some(Arc::new(division));
         }
@@ -119,7 +130,8 @@ impl Surveyor {
             let is_fixed = self.is_fixed(robot);
             // A robot that must stop will not get to its end, which may lie under the other body.
             let end = base.end().filter(|_| !tracked.must_stop);
-            let part = end.map_or(division.main(), |end| division.part_of_vertex(end));
+            let tip = base.tip().zip(end).filter(|_| !is_fixed);
+            let part = tip.map_or(division.main(), |(tip, end)| division.part_at(tip.point, end));
             (!is_fixed || scene.hears(robot)).then_some((robot, (!is_fixed).then_some(part)))
         };
         let robots = holders().filter_map(place).collect();
@@ -139,7 +151,8 @@ impl Surveyor {
 
     /// Whether `robot` will not move.
     fn is_fixed(&self, robot: RobotId) -> bool {
-        self.fixed
+        self.obstacles
+            .fixed
             .binary_search_by_key(&robot, |(fixed, _)| *fixed)
             .is_ok()
     }
@@ -182,14 +195,14 @@ impl Surveyor {
                 barred.entry(*lane).or_insert_with(|| cause.clone());
             }
         };
-        for closure in &self.closures {
+        for closure in &self.obstacles.closures {
             let cause = Blockage::Closure(closure.name.clone());
             let closed = lanes
                 .clone()
                 .filter(|lane| closure.bars(roadmap, *lane, roadmap.radius()));
             closed.for_each(|lane| bar(lane, &cause));
         }
-        for (robot, base) in &self.fixed {
+        for (robot, base) in &self.obstacles.fixed {
             let cause = Blockage::Robot(*robot);
             let held = scene
                 .kinds

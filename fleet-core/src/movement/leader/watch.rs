@@ -83,6 +83,12 @@ impl Watch {
         let Some(driven) = router.timetable.pass(slot) else {
             return;
         };
+        if let Some(vertex) = driven.step.end.vertex {
+            let line = [driven.from, driven.step.end.point];
+            router
+                .sides
+                .note(line, vertex, router.now, &router.kinds.rules.roadmap);
+        }
         let booking = &router.timetable[slot];
         let stops_before = |next: &Move| next.action != Action::Drive || next.timing.angle > 0.0;
         let has_stopped = stops_before(&booking.moves[0]);
@@ -184,6 +190,9 @@ impl Watch {
         (body.kind, body.gait.speed, body.gait.stops_at_ends) =
             (tracked.kind.unwrap_or(0), tracked.speed(), tracked.stops_at_ends);
         self.follow(slot, (base, tracked), router);
+        if let Some(vertex) = router.trips[slot].tip.vertex {
+            router.timetable.body(slot).gait.is_on_open_floor = router.layout[vertex].is_open;
+        }
         self.follow_intent(slot, tracked, roster, router);
         let trip = &mut router.trips[slot];
         trip.priority = trip

@@ -215,7 +215,10 @@ impl Ways<'_> {
         let (terrain, start) = (&self.terrain, self.start());
         let room = terrain.layout[start.at.vertex?].room;
         let ending = |end: &Arrival| {
-            let vertex = end.at.vertex.filter(|_| end.until.is_infinite())?;
+            let vertex = end.at.vertex?;
+            if end.until.is_finite() || (end.at != start.at && terrain.layout[vertex].is_trap) {
+                return None;
+            }
             let Some(field) = field else {
                 // The search of joint moves can help only a robot on a vertex.
                 let is_stuck = self.trips[terrain.seeker.slot].stop().is_some();

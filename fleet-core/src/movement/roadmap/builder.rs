@@ -4,7 +4,7 @@ use alloc::vec::Vec;
 
 use super::lists::Lists;
 use super::sweep::{self, Line};
-use super::{Lane, RADII, Roadmap};
+use super::{Lane, RADII, Roadmap, VertexUse};
 use crate::computation::{Slicer, at_once};
 use crate::invalid::{Invalid, Problem, at_most, in_range};
 use crate::limits;
@@ -26,6 +26,8 @@ const SKIPPED: usize = 5;
 pub struct RoadmapBuilder {
     radius: f64,
     points: Vec<Point>,
+    /// By vertex, up to the last one that is not for all robots.
+    uses: Vec<VertexUse>,
     /// Each road, forwards and backwards.
     roads: SortedMap<Course, [Option<Direction>; 2]>,
     rides: SortedMap<(u32, u32), f64>,
@@ -62,6 +64,7 @@ impl RoadmapBuilder {
         Ok(RoadmapBuilder {
             radius: in_range("radius", radius, RADII[0], RADII[1])?,
             points: Vec::new(),
+            uses: Vec::new(),
             roads: SortedMap::new(),
             rides: SortedMap::new(),
             nodes: SortedSet::new(),
@@ -82,6 +85,19 @@ impl RoadmapBuilder {
         Place::Point(point).check()?;
         self.points.push(point);
         Ok(self.points.len() as u32 - 1)
+    }
+
+    /// Adds a [vertex](Self::vertex) that is meant for some robots.
+    ///
+    /// # Errors
+    /// As for a vertex.
+    pub fn vertex_for(&mut self, point: Point, usage: VertexUse) -> Result<u32, Invalid> {
+        let vertex = self.vertex(point)?;
+        if usage != VertexUse::Any {
+            self.uses.resize(vertex as usize, VertexUse::Any);
+            self.uses.push(usage);
+        }
+        Ok(vertex)
     }
 
     /// Adds a [vertex](Self::vertex) of a layout whose vehicles stop only at nodes. A road between two nodes stays whole.
@@ -233,7 +249,10 @@ impl RoadmapBuilder {
             by_lift: true,
             ..Lane::driven(from, to, length)
         }));
-        Roadmap::new(self.radius, points, lanes, all_bends)
+        Ok(Roadmap {
+            uses: self.uses.into(),
+            ..Roadmap::new(self.radius, points, lanes, all_bends)?
+        })
     }
 
     fn lines<'a>(&self, (from, to, bends): &'a Course) -> impl Iterator<Item = Line> + use<'a> {

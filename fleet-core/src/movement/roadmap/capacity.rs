@@ -4,7 +4,7 @@ use alloc::vec;
 use alloc::vec::Vec;
 
 use super::lists::Lists;
-use super::{Floor, Roadmap};
+use super::{Floor, Roadmap, VertexUse};
 
 /// About the most lanes that the searches behind one-way lanes follow, all together.
 const WORK: usize = 200_000_000;
@@ -43,7 +43,11 @@ impl Roadmap {
     /// O(conflicts) if all lanes of the core are two-way. Otherwise it takes a bounded search for each lane.
     pub fn capacity(&self) -> Capacity {
         let vertices = 0..self.vertex_count() as u32;
-        let core = vertices.clone().filter(|vertex| self.is_core(*vertex)).count();
+        let counts = |vertex: u32| self.use_of(vertex) != VertexUse::Overlapping;
+        let core = vertices
+            .clone()
+            .filter(|vertex| self.is_core(*vertex) && counts(*vertex))
+            .count();
         let mut flaws = Vec::from_iter((core == 0).then_some(Flaw::NoCore));
         for vertex in vertices {
             if !self.is_connected(vertex) {
@@ -53,8 +57,12 @@ impl Roadmap {
                 .conflicts(Floor::Vertex(vertex))
                 .iter()
                 .find(|other| match other {
-                    Floor::Vertex(_) => true,
-                    Floor::Lane(lane) => self.lane(*lane).from != vertex && self.lane(*lane).to != vertex,
+                    _ if !counts(vertex) => false,
+                    Floor::Vertex(other) => counts(*other),
+                    Floor::Lane(lane) => {
+                        let ends = [self.lane(*lane).from, self.lane(*lane).to];
+                        ends.into_iter().all(|end| end != vertex && counts(end))
+                    }
                 });
             flaws.extend(blocked.map(|other| Flaw::InTheWay(vertex, *other)));
         }

@@ -49,6 +49,21 @@ impl Floor {
     }
 }
 
+/// Which robots a vertex is meant for. The planner prefers ways that agree with this, but any robot may use any vertex.
+#[derive(Clone, Copy, Default, PartialEq, Debug)]
+#[non_exhaustive]
+pub enum VertexUse {
+    /// All robots, in all directions.
+    #[default]
+    Any,
+    /// The vertex is on one side of a corridor, for robots that drive along this vector of length 1. Oncoming robots keep
+    /// clear of it, and no robot likes to wait there.
+    OneDirection([f64; 2]),
+    /// The vertex overlaps others on purpose: it is a stop in a corridor, or on the centre line for large robots. So it adds
+    /// nothing to the [capacity](Roadmap::capacity), and is no flaw.
+    Overlapping,
+}
+
 /// A way from one vertex to another, in one direction.
 #[derive(Clone, Copy, PartialEq, Debug)]
 #[non_exhaustive]
@@ -118,6 +133,8 @@ impl Lane {
 pub struct Roadmap {
     radius: f64,
     graph: Arc<Graph>,
+    /// By vertex. Those beyond its end are for any robot.
+    uses: Arc<[VertexUse]>,
     /// Those of all vertices, then those of all lanes.
     conflicts: Arc<Lists<Floor>>,
 }
@@ -199,6 +216,7 @@ impl Roadmap {
         Ok(Roadmap {
             radius,
             graph,
+            uses: Arc::from([]),
             conflicts,
         })
     }
@@ -231,7 +249,10 @@ impl Roadmap {
 
     /// The same vertices and lanes, with the conflicts of discs of another `radius`.
     pub(super) async fn with_radius(&self, radius: f64, slicer: &mut Slicer) -> Result<Roadmap, Invalid> {
-        Self::of_graph(self.graph.clone(), radius, slicer).await
+        Ok(Roadmap {
+            uses: self.uses.clone(),
+            ..Self::of_graph(self.graph.clone(), radius, slicer).await?
+        })
     }
 
     /// Returns the radius of the robots, in metres.
@@ -257,6 +278,16 @@ impl Roadmap {
         self.graph.points[vertex as usize]
     }
 
+    /// Returns which robots a vertex is meant for.
+    pub fn use_of(&self, vertex: u32) -> VertexUse {
+        self.uses.get(vertex as usize).copied().unwrap_or_default()
+    }
+
+    /// Whether any vertex is not for [all robots](VertexUse::Any).
+    pub(super) fn has_uses(&self) -> bool {
+        !self.uses.is_empty()
+    }
+
     /// Returns the vertex at `point`, to a micrometre. Of several, it is the nearest.
     pub fn vertex_at(&self, point: Point) -> Option<u32> {
         self.vertices_near(point, AT_VERTEX).first().copied()
@@ -270,7 +301,7 @@ impl Roadmap {
             .iter()
             .take_while(|(other, _)| other.x() <= point.x() + metres);
         let mut near: Vec<_> = column
-            .filter(|(other, _)| other.distance(point) <= metres)
+            .filter(|(other, _)| (other.y() - point.y()).abs() <= metres && other.distance(point) <= metres)
             .collect();
         near.order_by(|a, b| a.0.distance(point).total_cmp(&b.0.distance(point)));
         near.into_iter().map(|(_, vertex)| *vertex).collect()

@@ -193,6 +193,7 @@ impl Roadmap {
         Roadmap {
             radius: self.radius,
             graph,
+            uses: self.uses.clone(),
             conflicts: Arc::new(conflicts),
         }
     }

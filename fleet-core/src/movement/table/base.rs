@@ -9,7 +9,7 @@ use core::num::NonZeroU16;
 
 use crate::movement::footprint::{Size, metres};
 use crate::movement::message::{self, ClaimId, SpeedLimit, Steps};
-use crate::movement::roadmap::{Floor, Line, Roadmap, along, is_on, nearest_on};
+use crate::movement::roadmap::{Floor, Line, Roadmap, along, discs_overlap, is_on, nearest_on};
 use crate::movement::rules::Rules;
 use crate::place::Point;
 
@@ -332,6 +332,12 @@ impl Base {
         let leeway = |step: Option<&Step>| step.map_or(0.0, |step| metres(step.leeway));
         self.pieces()
             .map(move |(line, step)| (line, self.radius() + leeway(step)))
+    }
+
+    /// Whether a robot of this `radius` on `line` would touch this room, or a sighting.
+    pub(in crate::movement) fn touches(&self, line: Line, radius: f64) -> bool {
+        let mut taken = self.capsules().chain(self.sighted());
+        taken.any(|(other, its)| discs_overlap(line, other, (radius + its) / 2.0))
     }
 
     /// The sightings, in the form of [`capsules`](Self::capsules).

@@ -170,13 +170,16 @@ impl Floor {
 
     /// Returns whether a stop is in a part whose ways are not known.
     fn add_places(&mut self, task: &Task) -> bool {
+        let Some(division) = &self.division else {
+            return false;
+        };
         let mut is_unknown = false;
-        for stop in task.stops() {
-            if let Some(part) = self
-                .division
-                .as_ref()
-                .and_then(|division| division.side_part(stop.place))
-            {
+        for (k, stop) in task.stops().iter().enumerate() {
+            // At a first stop without a vertex, the task just fails and says why. At a later one it would strand its load.
+            let without_vertex = (k > 0)
+                .then(|| division.part_without_vertex(stop.place))
+                .flatten();
+            if let Some(part) = without_vertex.or_else(|| division.side_part(stop.place)) {
                 self.access.places.insert(stop.place, part);
                 is_unknown |= self.access.position(part).is_none();
             }

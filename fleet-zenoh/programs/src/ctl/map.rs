@@ -167,7 +167,8 @@ pub(super) fn run(Map::Check(check): &Map, common: &Common, json: bool) -> Resul
         // People need the picture to mend a place where robots cannot stop, so that refusal comes last.
         (_, Some(table)) => Some(table.roadmap(&map)?),
         _ if check.roadmap => Some(
-            map.roadmap(check.robot_radius)
+            map.roadmap_along_walls(check.robot_radius)
+                .map_or_else(|| map.roadmap(check.robot_radius), Ok)
                 .map(|plain| plain.through_places().unwrap_or(plain))
                 .map_err(|error| Wrong::new("--roadmap", error))?,
         ),
