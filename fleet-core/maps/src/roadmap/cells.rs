@@ -77,9 +77,10 @@ pub(super) fn derive(
     Ok(placed.connect(&floor, stops, 4.0 * spacing / grid.size))
 }
 
-/// Whether `grid` is an occupancy map whose cells are smaller than a robot of this `radius`.
+/// Whether `grid` is an occupancy map on which a robot of this `radius` is at least four cells wide. On a coarser one, the corner
+/// of a room could not be told from a corridor with ragged walls.
 pub(super) fn has_fine_cells(grid: &Grid, radius: f64) -> bool {
-    grid.diagonal && 2.0 * radius > grid.size
+    grid.diagonal && radius >= 2.0 * grid.size
 }
 
 /// A vertex at `point`, if the robot has room there.

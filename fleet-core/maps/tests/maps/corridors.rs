@@ -96,3 +96,16 @@ fn a_corridor_for_one_has_a_single_lane_in_its_middle() {
         assert_eq!(site.roadmap().capacity().flaws, [], "seed {seed}");
     }
 }
+
+#[test]
+fn the_corners_of_a_room_are_no_corridors() {
+    let room = occupancy((90, 70), &[].into(), "");
+    for radius in [0.2, 0.3, RADIUS] {
+        let sites = [
+            room.roadmap_along_walls(Some(radius)),
+            room.roadmap(Some(radius)).ok(),
+        ];
+        let [along_walls, plain] = sites.map(|site| site.unwrap().facts());
+        assert_eq!(along_walls, plain, "{radius}");
+    }
+}

@@ -93,7 +93,7 @@ fn derived_lanes_keep_from_walls_and_connect_what_the_floor_connects() {
 fn so_do_lanes_that_follow_the_walls() {
     check_drawn_walls(|map, radius| {
         let along_walls = map.roadmap_along_walls(Some(radius));
-        assert_eq!(along_walls.is_some(), 2.0 * radius > SIZE);
+        assert_eq!(along_walls.is_some(), radius >= 2.0 * SIZE);
         along_walls.unwrap_or_else(|| map.roadmap(Some(radius)).unwrap())
     });
 }
