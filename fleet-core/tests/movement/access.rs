@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use fleet_core::movement::{Closure, FloorOrder, Roadmap, Rules};
+use fleet_core::movement::{Closure, FloorOrder, Ground, Roadmap, Rules, Walls};
 use fleet_core::sim::{Arrivals, Blocker, BodyModel, Breakdown, Setup, Sim};
 use fleet_core::travel::{Dynamics, Euclidean, GridMap, GridTravel};
 use fleet_core::{
@@ -352,13 +352,10 @@ fn an_idle_robot_parks_where_a_way_leads_and_not_at_the_nearest_place() {
 #[test]
 fn a_robot_that_tries_each_side_of_a_pallet_stays_blocked() {
     let tasks = vec![(3, errand(1, (6, 1)).only_for(robot(0)))];
-    let mut sim = site(
-        ["..............."; 3],
-        Strategy::Centralized,
-        &[(12, 1)],
-        None,
-        tasks,
-    );
+    let (hall, walls) = (["..............."; 3], Walls::new());
+    let walls = walls.with_level(Point::default(), 1.0, [15, 3], |_, _| Ground::Open);
+    let rules = rules(hall).with_walls(walls.unwrap());
+    let mut sim = site_with(rules, hall, Strategy::Centralized, &[(12, 1)], None, tasks);
     sim.set_bodies(BodyModel::new(Dynamics::new(0.5, 1.5).unwrap()));
     sim.add_blocker(Blocker::pallet(point((6, 1)), 0.3).unwrap());
     let mut places = Vec::new();
