@@ -7,6 +7,7 @@ use crate::context::Context;
 use crate::features::Features;
 use crate::halt::{Halt, Table};
 use crate::ids::{NodeId, RobotId};
+use crate::membership::HaltState;
 use crate::message;
 use crate::node::Parts;
 use crate::sorted::SortedMap;
@@ -20,7 +21,7 @@ const UNREPEATED: u8 = 4;
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Robots {
     reports: SortedMap<RobotId, Report>,
-    /// At an observer: how often each robot with a report was heard since.
+    /// At an observer: how often each robot that does not seem free was heard since its last report.
     unrepeated: SortedMap<RobotId, u8>,
     /// When to send again what robots have not reported.
     pub(super) next: Option<Time>,
@@ -39,9 +40,10 @@ impl Robots {
         (!cover.ended.is_empty() || !self.has_all(robot, table)).then_some(cover)
     }
 
-    /// Notes that `robot` is heard. Returns whether its last report is dropped for that.
-    fn drop_if_unrepeated(&mut self, robot: RobotId) -> bool {
-        if !self.reports.contains_key(&robot) {
+    /// Notes that `robot` is heard, which may seem to be resuming by its flag. Returns whether it has been heard so often without
+    /// a report that it must be free. Its last report is then dropped.
+    fn drop_if_unrepeated(&mut self, robot: RobotId, is_resuming: bool) -> bool {
+        if !is_resuming && !self.reports.contains_key(&robot) {
             return false;
         }
         let times = self.unrepeated.entry(robot).or_default();
@@ -95,7 +97,16 @@ impl Parts<'_> {
             reports.remove(&robot);
         }
         // A robot reports only once that it is free, and an observer that has missed the report cannot ask for it.
-        let is_stale = self.extensions.observer.is_some() && halts.robots.drop_if_unrepeated(robot);
+        // The same holds for the end of a flag. The observer forgets that confirmation if it learns of a restart only later.
+        let mut is_stale = false;
+        if let (Some(_), Some(coordinator)) = (&self.extensions.observer, self.coordinator.as_mut()) {
+            let is_resuming = coordinator.flag_of(robot) == HaltState::Resuming;
+            is_stale = halts.robots.drop_if_unrepeated(robot, is_resuming);
+            if is_stale && is_resuming {
+                let flag = coordinator.orders_to(robot).0;
+                coordinator.learn_halts(robot.node(), alloc::vec![flag], cx);
+            }
+        }
         if is_stale || !halts.table.is_empty() {
             self.cover(robot, true, cx);
         }
