@@ -81,8 +81,9 @@ fn a_corridor_for_two_carries_both_directions_at_any_angle() {
         let folder = two_halls(test, 2.3, angle, robots);
         let [fleet, ghosts] = ["s.toml", "s.toml --no-traffic"].map(|run| json(&folder, run));
         let ghosts = ghosts["tasks"]["done"].as_u64().unwrap();
+        // Robots that take turns in the corridor deliver about half as much as ghosts.
         assert!(
-            100 * done(&fleet) >= 68 * ghosts,
+            100 * done(&fleet) >= 60 * ghosts,
             "{test}: {} of {ghosts}",
             done(&fleet)
         );

@@ -53,7 +53,8 @@ fn a_corridor_in_which_two_just_fit_has_a_lane_on_the_right_for_each_direction()
     for seed in 0..12 {
         let building = Building::draw(seed, 4.0 * RADIUS + 0.35);
         let site = building.map.roadmap_along_walls(Some(RADIUS)).unwrap();
-        let (roadmap, mut sides) = (site.roadmap(), [0; 2]);
+        // The vertices of the two sides, and those of the centre line for large robots.
+        let (roadmap, mut rows) = (site.roadmap(), [0; 3]);
         for (vertex, left) in building.inside(roadmap) {
             match roadmap.use_of(vertex) {
                 VertexUse::OneDirection([x, y]) => {
@@ -62,15 +63,13 @@ fn a_corridor_in_which_two_just_fit_has_a_lane_on_the_right_for_each_direction()
                         forward * left < 0.1 - RADIUS,
                         "seed {seed}: {left} m left, heading {forward}"
                     );
-                    sides[usize::from(left > 0.0)] += 1;
+                    rows[usize::from(left > 0.0)] += 1;
                 }
-                usage => assert!(
-                    usage == VertexUse::Overlapping && left.abs() < 0.15,
-                    "seed {seed}: {left}"
-                ),
+                VertexUse::Overlapping => rows[2] += usize::from(left.abs() < 0.15),
+                usage => panic!("seed {seed}: {usage:?} at {left} m"),
             }
         }
-        assert!(sides.iter().all(|count| *count >= 8), "seed {seed}: {sides:?}");
+        assert!(rows.iter().all(|count| *count >= 8), "seed {seed}: {rows:?}");
         // The place in the middle overlaps both lanes, and is reached from either.
         assert!(
             roadmap.lanes_to(site.vertex_of("p0").unwrap()).len() >= 4,
