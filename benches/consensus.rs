@@ -42,6 +42,10 @@ enum Topology {
 }
 
 impl Topology {
+    fn name(self) -> String {
+        format!("{self:?}").to_lowercase()
+    }
+
     fn hears(self, a: usize, b: usize) -> bool {
         match self {
             Topology::All => a != b,
@@ -125,14 +129,8 @@ impl Outcome {
 /// One line of the table.
 struct Row {
     who: &'static str,
-    robots: usize,
-    tasks: usize,
-    bundle: usize,
-    topology: Topology,
-    rounds: usize,
-    messages: usize,
-    task_bids: usize,
-    bytes: usize,
+    size: Size,
+    outcome: Outcome,
     /// Of CPU, for the whole team.
     seconds: f64,
     /// Tasks that somebody has.
@@ -155,32 +153,27 @@ impl Row {
         };
         Row {
             who,
-            robots: robots.len(),
-            tasks: tasks.len(),
-            bundle: instance.bundle,
-            topology: instance.topology,
-            rounds: outcome.rounds,
-            messages: outcome.messages,
-            task_bids: outcome.task_bids,
-            bytes: outcome.bytes,
+            size: (robots.len(), tasks.len(), instance.bundle, instance.topology),
             seconds,
             assigned: holders.iter().filter(|count| **count > 0).count(),
             doubles: holders.iter().filter(|count| **count > 1).count(),
             cost: robots.iter().zip(&outcome.routes).map(metres).sum(),
+            outcome,
         }
     }
 
     fn print(&self) {
+        let ((robots, tasks, bundle, topology), outcome) = (self.size, &self.outcome);
         println!(
             "{:24} {:>9} {:>6} {:>4} {:>6} {:>8} {:>9} {:>8.3} {:>9.4} {:>8} {:>7} {:>8.0}",
             self.who,
-            format!("{}x{}", self.robots, self.tasks),
-            self.bundle,
-            format!("{:?}", self.topology).to_lowercase(),
-            self.rounds,
-            self.messages,
-            self.task_bids,
-            self.bytes as f64 / 1e6,
+            format!("{robots}x{tasks}"),
+            bundle,
+            topology.name(),
+            outcome.rounds,
+            outcome.messages,
+            outcome.task_bids,
+            outcome.bytes as f64 / 1e6,
             self.seconds,
             self.assigned,
             self.doubles,
@@ -400,15 +393,15 @@ mod ados {
 fn fit(rows: &[Row]) {
     println!("\nfrom the same number of tasks a robot:");
     for (who, ..) in SOLVERS {
-        let like = |row: &&Row| row.who == *who && row.bundle == 10 && row.topology == Topology::All;
+        let like = |row: &&Row| row.who == *who && matches!(row.size, (_, _, 10, Topology::All));
         let points = |measure: fn(&Row) -> f64| -> Vec<(f64, f64)> {
             rows.iter()
                 .filter(like)
-                .map(|row| (row.tasks as f64, measure(row)))
+                .map(|row| (row.size.1 as f64, measure(row)))
                 .collect()
         };
         let seconds = growth(&points(|row| row.seconds));
-        let bytes = points(|row| row.bytes as f64);
+        let bytes = points(|row| row.outcome.bytes as f64);
         if bytes.iter().any(|(_, bytes)| *bytes == 0.0) {
             println!("{who}: time grows with tasks^{seconds:.2}");
         } else {
@@ -434,10 +427,7 @@ fn seeds() {
                 doubles += u64::from(holders.iter().any(|count| *count > 1));
                 gaps += u64::from(holders.contains(&0));
             }
-            println!(
-                "{who:24} {:>4} {doubles:>4} {gaps:>4}",
-                format!("{topology:?}").to_lowercase()
-            );
+            println!("{who:24} {:>4} {doubles:>4} {gaps:>4}", topology.name());
         }
     }
 }
@@ -452,7 +442,7 @@ fn told() {
             let bids: Vec<usize> = (1..=SEEDS).map(bids).collect();
             println!(
                 "{who:24} {:>4} {:>7.0} {:>5}",
-                format!("{topology:?}").to_lowercase(),
+                topology.name(),
                 bids.iter().sum::<usize>() as f64 / SEEDS as f64,
                 bids.iter().max().expect("there are some")
             );

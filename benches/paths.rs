@@ -9,9 +9,9 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use fleet_core::movement::PlannerSettings;
-use fleet_examples::grants::{Comparison, Course, takeover};
-use fleet_examples::lockstep::{Figures, Problem, Run};
-use fleet_examples::readers::Options;
+use fleet_simulator::grants::{Comparison, Course, takeover};
+use fleet_simulator::lockstep::{Figures, Problem, Run};
+use fleet_simulator::readers::Options;
 use rand::rngs::Xoshiro256PlusPlus;
 use rand::{RngExt, SeedableRng};
 

@@ -6,9 +6,10 @@ use std::process::ExitCode;
 use std::time::Duration;
 
 use clap::Parser;
-use fleet_examples::grants::{Comparison, Course, Figures};
+use fleet_examples::grants::{Comparison, Course};
 use fleet_examples::lockstep::Problem;
 use fleet_examples::readers::Options;
+use fleet_simulator::study::exit_code;
 
 /// Simulates a fleet with traffic control and without it, and prints both as a row of the benchmark `paths`.
 #[derive(Parser)]
@@ -62,24 +63,13 @@ fn compare(args: &Args) -> Result<Comparison, Box<dyn Error>> {
 
 fn main() -> ExitCode {
     let args = Args::parse();
-    match compare(&args) {
-        Ok(comparison) => {
-            println!("{}\n{comparison}", Comparison::HEAD);
-            let Figures {
-                stored,
-                longest_pause,
-                ..
-            } = comparison.grants;
-            eprintln!(
-                "the witness has stored {} bytes of the floor table a second, with no pause over {:.1} s",
-                stored / u64::from(args.duration.max(1)),
-                longest_pause.as_secs_f64()
-            );
-            ExitCode::SUCCESS
-        }
-        Err(error) => {
-            eprintln!("error: {error}");
-            ExitCode::FAILURE
-        }
-    }
+    exit_code(compare(&args).map(|comparison| {
+        println!("{}\n{comparison}", Comparison::HEAD);
+        eprintln!(
+            "the witness has stored {} bytes of the floor table a second, with no pause over {:.1} s",
+            comparison.grants.stored / u64::from(args.duration.max(1)),
+            comparison.grants.longest_pause.as_secs_f64()
+        );
+        ExitCode::SUCCESS
+    }))
 }

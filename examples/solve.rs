@@ -1,5 +1,5 @@
-//! `solve`, built without Zenoh. The code is in `src/solve`, so that the package `fleet-deploy` can install it too.
+//! `solve`, built without Zenoh. The code is in the package `fleet-simulator`, so that `fleet-deploy` can install it too.
 
 fn main() -> std::process::ExitCode {
-    fleet_examples::solve::main()
+    fleet_simulator::solve::main()
 }

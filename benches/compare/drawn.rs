@@ -1,7 +1,7 @@
 //! Problems that are drawn from a seed: robots and tasks anywhere on a square kilometre, routes that end anywhere.
 
 use fleet_core::allocate::search::{Robot, Stop, Task};
-use fleet_examples::instances::{Format, Goal, Instance};
+use fleet_simulator::instances::{Format, Goal, Instance};
 use rand::rngs::Xoshiro256PlusPlus;
 use rand::{RngExt, SeedableRng};
 

@@ -12,8 +12,10 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 
 use clap::Parser;
+use fleet_simulator::instances::Method;
+use fleet_simulator::study::{Failure, exit_code};
+
 use contest::Contest;
-use fleet_examples::instances::Method;
 use peer::Peer;
 use problems::Family;
 
@@ -63,19 +65,11 @@ struct Args {
     seed: u64,
 }
 
-type Error = Box<dyn std::error::Error>;
-
 fn main() -> ExitCode {
-    match compare(&Args::parse()) {
-        Ok(()) => ExitCode::SUCCESS,
-        Err(error) => {
-            eprintln!("error: {error}");
-            ExitCode::from(1)
-        }
-    }
+    exit_code(compare(&Args::parse()).map(|()| ExitCode::SUCCESS))
 }
 
-fn compare(args: &Args) -> Result<(), Error> {
+fn compare(args: &Args) -> Result<(), Failure> {
     let mut peers: Vec<Peer> = Vec::new();
     for name in &args.peers {
         match Peer::start(&args.python, name) {

@@ -4,17 +4,16 @@ use std::io::{BufRead, BufReader, Write};
 use std::process::{Child, ChildStdin, ChildStdout, Command, Stdio};
 
 use fleet_core::allocate::search::Solution;
-use fleet_examples::instances::{Goal, Instance};
+use fleet_simulator::instances::{Goal, Instance};
+use fleet_simulator::study::Failure;
 use serde::Deserialize;
 use serde_json::json;
-
-use crate::Error;
 
 const SCRIPT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/compare/peers.py");
 
 /// A process that solves problems, a line each.
 pub(crate) struct Peer {
-    name: String,
+    pub(crate) name: String,
     child: Child,
     to: ChildStdin,
     from: BufReader<ChildStdout>,
@@ -29,7 +28,7 @@ struct Answer {
 impl Peer {
     /// # Errors
     /// If Python has no such solver.
-    pub(crate) fn start(python: &str, name: &str) -> Result<Self, Error> {
+    pub(crate) fn start(python: &str, name: &str) -> Result<Self, Failure> {
         let module = name.split('-').next().unwrap_or(name);
         let probe = Command::new(python)
             .args(["-c", &format!("import {module}")])
@@ -55,10 +54,6 @@ impl Peer {
         })
     }
 
-    pub(crate) fn name(&self) -> &str {
-        &self.name
-    }
-
     /// Whether it stops when its time is over.
     pub(crate) fn keeps_time(&self) -> bool {
         !self.name.starts_with("vroom")
@@ -71,7 +66,7 @@ impl Peer {
         goal: Goal,
         seconds: f64,
         seed: u64,
-    ) -> Result<Option<(Solution, f64)>, Error> {
+    ) -> Result<Option<(Solution, f64)>, Failure> {
         writeln!(self.to, "{}", problem(instance, goal, seconds, seed))?;
         self.to.flush()?;
         let mut line = String::new();

@@ -5,10 +5,10 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use clap::ValueEnum;
-use fleet_examples::instances::{Format, Goal, Instance};
+use fleet_simulator::instances::{Format, Goal, Instance, show_choice};
+use fleet_simulator::study::Failure;
 use serde_json::Value;
 
-use crate::Error;
 use crate::drawn::{self, Size};
 
 const SMALL: Size = Size(10, 100);
@@ -47,8 +47,7 @@ pub(crate) enum Family {
 
 impl fmt::Display for Family {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let value = self.to_possible_value();
-        f.write_str(value.as_ref().map_or("", |value| value.get_name()))
+        show_choice(self, f)
     }
 }
 
@@ -73,7 +72,7 @@ impl Family {
         }
     }
 
-    pub(crate) fn problems(self, data: Option<&Path>) -> Result<Vec<Benchmark>, Error> {
+    pub(crate) fn problems(self, data: Option<&Path>) -> Result<Vec<Benchmark>, Failure> {
         match self {
             Family::Mdvrp => self.published(data, "mdvrp/cordeau", Format::Mdvrp),
             Family::Vrptw | Family::VrptwRobots => self.published(data, "vrptw/solomon", Format::Vrptw),
@@ -89,7 +88,7 @@ impl Family {
         }
     }
 
-    fn published(self, data: Option<&Path>, folder: &str, format: Format) -> Result<Vec<Benchmark>, Error> {
+    fn published(self, data: Option<&Path>, folder: &str, format: Format) -> Result<Vec<Benchmark>, Failure> {
         let data = data.ok_or_else(|| format!("the problems of {self} are read from --data"))?;
         let folder = data.join(folder);
         let best = best_known(&folder)?;
@@ -106,7 +105,7 @@ impl Family {
             let robots = entry["solved_with_vehicles"].as_i64();
             known.push(Benchmark {
                 best: entry["best_known_cost"].as_f64(),
-                robots: robots.filter(|_| self.goal() == Goal::Robots),
+                robots: if self.goal() == Goal::Robots { robots } else { None },
                 instance,
             });
         }
@@ -124,7 +123,7 @@ fn drawn(draw: fn(Size, u64) -> Instance, size: Size) -> Vec<Benchmark> {
 }
 
 /// The best known solutions, from the file beside the folder with the problems, if there is one.
-fn best_known(folder: &Path) -> Result<Value, Error> {
+fn best_known(folder: &Path) -> Result<Value, Failure> {
     let file = folder.parent().map(|parent| parent.join("BKS.json"));
     match file.filter(|path| path.exists()) {
         Some(path) => Ok(serde_json::from_str(&fs::read_to_string(path)?)?),
@@ -132,7 +131,7 @@ fn best_known(folder: &Path) -> Result<Value, Error> {
     }
 }
 
-fn files(folder: &Path) -> Result<Vec<PathBuf>, Error> {
+fn files(folder: &Path) -> Result<Vec<PathBuf>, Failure> {
     let within = |error| format!("{}: {error}", folder.display());
     let mut files = Vec::new();
     for entry in fs::read_dir(folder).map_err(within)? {

@@ -3,19 +3,20 @@
 use std::fs;
 use std::path::Path;
 
+use fleet_simulator::study::{self, Curves, Failure};
 use serde_json::json;
 
+use crate::Args;
 use crate::contest::Contest;
-use crate::plot::{Curve, plot};
+use crate::plot::plot;
 use crate::table::{self, Row};
-use crate::{Args, Error};
 
 /// Writes `FAMILY.json` and `FAMILY.svg` to the folder.
-pub(crate) fn write(folder: &Path, contest: &Contest, args: &Args) -> Result<(), Error> {
+pub(crate) fn write(folder: &Path, contest: &Contest, args: &Args) -> Result<(), Failure> {
     let file = |kind: &str| folder.join(format!("{}.{kind}", contest.family));
     let text = serde_json::to_string_pretty(&numbers(contest, args))?;
     fs::create_dir_all(folder).map_err(|error| format!("{}: {error}", folder.display()))?;
-    fs::write(file("json"), text).map_err(|error| format!("{}: {error}", file("json").display()))?;
+    study::write(&file("json"), &text)?;
     draw(&file("svg"), contest)
 }
 
@@ -31,21 +32,15 @@ fn numbers(contest: &Contest, args: &Args) -> serde_json::Value {
     })
 }
 
-fn draw(file: &Path, contest: &Contest) -> Result<(), Error> {
+fn draw(file: &Path, contest: &Contest) -> Result<(), Failure> {
     let rows = || contest.budgets.iter().flatten();
     // Lengths and times are of use only where there is nothing to hold them against.
     let by_gap = rows().any(|row| row.mean_gap().is_some());
     let height = |row: &Row| if by_gap { row.mean_gap() } else { row.mean_value() };
-    let mut curves: Vec<Curve> = Vec::new();
+    let mut curves = Curves::default();
     for row in rows() {
-        let Some(height) = height(row) else { continue };
-        let point = (row.mean_cpu(), height);
-        match curves.iter_mut().find(|curve| curve.name == row.solver()) {
-            Some(curve) => curve.points.push(point),
-            None => curves.push(Curve {
-                name: row.solver().to_string(),
-                points: vec![point],
-            }),
+        if let Some(height) = height(row) {
+            curves.add(&row.solver, Some((row.mean_cpu(), height)));
         }
     }
     let measure = match by_gap {
@@ -53,5 +48,5 @@ fn draw(file: &Path, contest: &Contest) -> Result<(), Error> {
         false => format!("mean {}", table::measure(contest.family.goal())),
     };
     let title = format!("{}, {} problems", contest.family, contest.problems);
-    plot(file, &title, &measure, &mut curves)
+    plot(file, &title, &measure, &curves)
 }

@@ -1,15 +1,16 @@
 //! What solvers did on one family, and the table of it.
 
 use fleet_core::allocate::search::Solution;
-use fleet_examples::instances::{Goal, check};
+use fleet_simulator::instances::{Goal, check};
+use fleet_simulator::study::{decimals, mean};
 use serde_json::json;
 
 use crate::problems::Benchmark;
 
 /// What one solver did on the problems of one family.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(crate) struct Row {
-    solver: String,
+    pub(crate) solver: String,
     /// Seconds that it was given for each; `None` if it takes as long as it takes.
     seconds: Option<f64>,
     /// What the goal asks for, for each problem; `None` where its solution is wrong.
@@ -22,21 +23,18 @@ pub(crate) struct Row {
 }
 
 impl Row {
-    pub(crate) fn new(solver: &str, seconds: Option<f64>) -> Self {
-        Row {
-            solver: solver.to_string(),
-            seconds,
-            values: Vec::new(),
-            gaps: Vec::new(),
-            robots: 0,
-            served: 0,
-            cpu: 0.0,
+    /// The row of this solver with this budget. Its first solution adds it to `rows`.
+    pub(crate) fn among<'a>(rows: &'a mut Vec<Row>, solver: &str, seconds: Option<f64>) -> &'a mut Row {
+        let is_it = |row: &Row| row.solver == solver && row.seconds == seconds;
+        let place = rows.iter().position(is_it).unwrap_or(rows.len());
+        if place == rows.len() {
+            rows.push(Row {
+                solver: solver.to_string(),
+                seconds,
+                ..Row::default()
+            });
         }
-    }
-
-    /// Whether it is of this solver with this budget.
-    pub(crate) fn is_of(&self, solver: &str, seconds: Option<f64>) -> bool {
-        self.solver == solver && self.seconds == seconds
+        &mut rows[place]
     }
 
     /// Judges the solution of one more problem, by walking along its routes.
@@ -56,21 +54,17 @@ impl Row {
             .extend(known.best.map(|best| 100.0 * (value / best - 1.0)));
     }
 
-    pub(crate) fn solver(&self) -> &str {
-        &self.solver
-    }
-
     /// Seconds of CPU for each problem.
     pub(crate) fn mean_cpu(&self) -> f64 {
         self.cpu / self.values.len() as f64
     }
 
     pub(crate) fn mean_gap(&self) -> Option<f64> {
-        mean(self.gaps.iter().copied())
+        mean(&self.gaps)
     }
 
     pub(crate) fn mean_value(&self) -> Option<f64> {
-        mean(self.values.iter().flatten().copied())
+        mean(self.values.iter().flatten())
     }
 
     /// Its values against those of another, over the problems that both solved.
@@ -108,25 +102,19 @@ impl Row {
     /// What is printed of it; `engine` is this engine's row with the same budget.
     fn cells(&self, engine: &Row) -> [String; 9] {
         let percent = |gap: Option<f64>| gap.map_or("-".into(), |gap| format!("{gap:.2} %"));
-        let number =
-            |value: Option<f64>, digits| value.map_or("-".into(), |value| format!("{value:.digits$}"));
+
         [
             self.name(),
             percent(self.mean_gap()),
             percent(self.worst_gap()),
-            number(self.mean_value(), 1),
-            number(self.ratio(engine), 3),
+            decimals(self.mean_value(), 1, "-"),
+            decimals(self.ratio(engine), 3, "-"),
             format!("{:+}", self.robots),
             self.served.to_string(),
             self.wrong().to_string(),
             format!("{:.2}", self.mean_cpu()),
         ]
     }
-}
-
-fn mean(values: impl Iterator<Item = f64>) -> Option<f64> {
-    let (sum, count) = values.fold((0.0, 0), |(sum, count), value| (sum + value, count + 1));
-    (count > 0).then(|| sum / f64::from(count))
 }
 
 /// What a goal asks for, in words.

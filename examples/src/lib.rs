@@ -1,16 +1,5 @@
-//! What the programs share: scenarios and their readers, the warehouse generator, the report of a run, and how they are
-//! told to stop.
+//! The library of the package `fleet-simulator`, under the paths that it had as a part of this package.
 
-pub mod events;
-pub mod grants;
-pub mod instances;
-pub mod lockstep;
-pub mod program;
-pub mod readers;
-pub mod run;
-pub mod scenario;
-pub mod simulate;
-pub mod solve;
-pub mod warehouse;
-
-pub use fleet_live::report;
+pub use fleet_simulator::{
+    events, grants, instances, lockstep, program, readers, report, run, scenario, simulate, solve, warehouse,
+};

@@ -1,6 +1,5 @@
 //! All tests of this crate, as one program: each further program would have to be linked, and would run after the others.
 
-mod builds;
 mod compare;
 mod embedding;
 mod grants;

@@ -61,8 +61,10 @@ fn the_old_folder_of_the_programs_has_the_release_profile() {
         text.parse::<toml::Table>().unwrap()["profile"]["release"].clone()
     };
     let mut ours = profile(".");
-    // The programs do not depend on the benches, and Cargo warns of a package that it does not build.
-    ours["package"].as_table_mut().unwrap().remove("fleet-benches");
+    // The programs do not depend on the benches or the examples, and Cargo warns of a package that it does not build.
+    for package in ["fleet-benches", "fleet-examples"] {
+        ours["package"].as_table_mut().unwrap().remove(package);
+    }
     assert_eq!(profile("examples/deploy"), ours);
 }
 

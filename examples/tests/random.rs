@@ -1,7 +1,7 @@
 //! The numbers that scenarios draw. They are tested here, as a unit test would compile the whole crate once more.
 
 #[allow(dead_code)]
-#[path = "../src/scenario/random.rs"]
+#[path = "../../fleet-core/simulator/src/scenario/random.rs"]
 mod tested;
 
 use tested::{exponential, generator, weighted};

@@ -31,7 +31,8 @@ const LAYERS: &[(&str, &[&str])] = &[
     (
         "fleet-core/src",
         &[
-            "domain domain/custom domain/limits domain/features domain/invalid domain/random domain/sorted",
+            "graph",
+            "domain domain/custom domain/limits domain/features domain/fingerprint domain/invalid domain/random domain/sorted",
             "domain/ids domain/time domain/ability domain/load domain/place",
             "domain/action domain/details",
             "domain/task domain/robot domain/objective domain/standing domain/epoch domain/precedence",
@@ -49,6 +50,7 @@ const LAYERS: &[(&str, &[&str])] = &[
             "store",
             "rollout placement movement",
             "strategy orders",
+            "coordinator",
             "node",
             "drive recurring old_names",
             "sim",
@@ -107,7 +109,7 @@ const LAYERS: &[(&str, &[&str])] = &[
     (
         "fleet-zenoh/src",
         &[
-            "arrivals blocklist clock folders quality tcp_fix tls_fix patches",
+            "arrivals blocklist clock quality tcp_fix tls_fix patches",
             "key runner",
             "access certs link presence spool",
             "audit offload ros2 tls transport",
@@ -129,11 +131,12 @@ const LAYERS: &[(&str, &[&str])] = &[
         ],
     ),
     (
-        "examples/src",
+        "fleet-core/simulator/src",
         &[
-            "instances warehouse",
+            "distinct instances warehouse",
             "readers scenario",
             "events lockstep program run",
+            "study",
             "grants simulate solve",
         ],
     ),
@@ -143,9 +146,15 @@ const LAYERS: &[(&str, &[&str])] = &[
 static CRATES: LazyLock<BTreeMap<String, Graph>> = LazyLock::new(|| {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap();
     let mut crates = BTreeMap::new();
-    let mut folders = ["fleet-core", "fleet-zenoh", "examples"]
-        .map(str::to_owned)
-        .to_vec();
+    let mut folders = [
+        "fleet-core",
+        "fleet-zenoh",
+        "examples",
+        "benches/soak",
+        "benches/strategies",
+    ]
+    .map(str::to_owned)
+    .to_vec();
     while let Some(folder) = folders.pop() {
         let path = root.join(&folder);
         if let Some(first) = ["lib.rs", "main.rs"]
@@ -183,6 +192,33 @@ fn no_layer_imports_a_higher_one() {
                 .map(|finding| format!("{folder}/{finding}")),
         );
     }
+    assert!(findings.is_empty(), "\n{}", findings.join("\n"));
+}
+
+/// A function can change the whole node only if it has the node, a turn, the routing or all parts.
+#[test]
+fn only_the_calls_and_the_routing_see_the_whole_node() {
+    let node = Path::new(env!("CARGO_MANIFEST_DIR")).join("../fleet-core/src/node");
+    // A replay and the model checker own nodes, as an application does.
+    let allowed = ["mod.rs", "calls", "routing", "replay/mod.rs", "model"].map(|name| node.join(name));
+    let (mut paths, mut findings, mut files) = (vec![node], Vec::new(), 0);
+    while let Some(path) = paths.pop() {
+        if allowed.contains(&path) {
+            continue;
+        } else if let Ok(entries) = fs::read_dir(&path) {
+            paths.extend(entries.map(|entry| entry.unwrap().path()));
+            continue;
+        }
+        files += 1;
+        let text = fs::read_to_string(&path).unwrap();
+        let code = text.lines().take_while(|line| *line != "mod tests {");
+        let words = code
+            .filter(|line| !line.trim_start().starts_with("//"))
+            .flat_map(|line| line.split(|c: char| !c.is_alphanumeric() && c != ':'));
+        let whole = words.filter(|word| ["Node", "Turn", "Routing", "Parts"].contains(word));
+        findings.extend(whole.map(|word| format!("{} names {word}", path.display())));
+    }
+    assert!(files > 50, "only {files} files were read");
     assert!(findings.is_empty(), "\n{}", findings.join("\n"));
 }
 

@@ -184,22 +184,22 @@ fn find(path: &Path, text: &str, word: &str, why: &str) -> Vec<String> {
 }
 
 #[test]
-fn the_programs_of_a_site_use_the_examples_only_to_install_two_of_them() {
+fn the_programs_of_a_site_use_the_simulator_only_to_install_two_of_them() {
     let programs = root().join("fleet-zenoh/programs");
     let installed = ["simulate", "solve"].map(|name| programs.join(format!("src/bin/{name}.rs")));
     let mut others = files(&programs, &["rs"]);
     others.retain(|path| !installed.contains(path));
     assert!(!others.is_empty());
     let why = "move what the programs need to a crate below fleet-core";
-    let found = others
-        .iter()
-        .flat_map(|path| find(path, &code(path), "fleet_examples", why));
-    expect_none(found.collect());
+    let found = others.iter().flat_map(|path| {
+        ["fleet_examples", "fleet_simulator"].map(|name| find(path, &code(path), name, why))
+    });
+    expect_none(found.flatten().collect());
 }
 
 #[test]
 fn the_fuzz_targets_can_compile_the_problems_alone() {
-    let files = files(&root().join("examples/src/instances"), &["rs"]);
+    let files = files(&root().join("fleet-core/simulator/src/instances"), &["rs"]);
     assert!(!files.is_empty());
     let found = files.iter().flat_map(|path| {
         let others = code(path).replace("crate::instances", "");

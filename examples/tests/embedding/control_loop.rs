@@ -99,7 +99,7 @@ impl Corridor {
         change(&mut spec);
         let task = Task::new(spec).unwrap();
         let node = self.chief.node_mut();
-        node.submit(self.now, task, &mut Euclidean).unwrap();
+        node.turn(self.now, &mut Euclidean).submit(task).unwrap();
     }
 
     /// Lets time pass until `done`, for two minutes at most.
@@ -201,7 +201,7 @@ fn a_robot_halts_when_people_want_it_also_without_a_task_and_after_a_restart() {
     });
     let now = corridor.now;
     let chief = corridor.chief.node_mut();
-    chief.halt(now, robot, true, &mut Euclidean).unwrap();
+    chief.turn(now, &mut Euclidean).halt(robot, true).unwrap();
     corridor.until("it halts", halts);
 
     let Member { fleet, journal, .. } = corridor.robots.remove(0);

@@ -36,15 +36,15 @@ fn build(name: &str, profile: &Path) {
     let mut cargo = Command::new(env!("CARGO"));
     match std::env::var_os("FLEET_QUICK") {
         Some(_) => cargo.args(["quick", "build", "--workspace", "--example", name]),
-        None => cargo.args(["build", "-p", "fleet-examples", "--example", name]),
+        None => cargo.args(["build", "--workspace", "--example", name]),
     };
     if cfg!(feature = "planted") {
-        cargo.args(["--features", "planted"]);
+        cargo.args(["--features", "fleet-examples/planted"]);
     }
     match profile.file_name().and_then(|name| name.to_str()) {
-        None | Some("debug") => {}
-        Some(profile) => drop(cargo.args(["--profile", profile])),
-    }
+        None | Some("debug") => cargo.args(["--profile", "test"]),
+        Some(profile) => cargo.args(["--profile", profile]),
+    };
     cargo
         .arg("--target-dir")
         .arg(profile.parent().expect("target/<profile>"));
@@ -56,12 +56,18 @@ fn build(name: &str, profile: &Path) {
 
 fn newest_source(name: &str) -> SystemTime {
     let package = Path::new(env!("CARGO_MANIFEST_DIR"));
-    let own = [format!("{name}.rs"), name.to_owned()];
+    let study = if name == "compare" { "strategies" } else { name };
+    let own = [
+        format!("{name}.rs"),
+        name.to_owned(),
+        format!("../benches/{study}"),
+    ];
     let shared = [
         "src",
         "scenarios",
         "../fleet-core/live/src",
         "../fleet-core/maps/src",
+        "../fleet-core/simulator/src",
         "../fleet-core/site/src",
         "../fleet-core/src",
         "../fleet-core/vda5050/src",

@@ -15,7 +15,7 @@ pub(crate) struct Crate {
 
 #[derive(Default)]
 pub(crate) struct Module {
-    /// From the folder of the sources: `node/gate.rs`.
+    /// From the folder of the sources: `node/part.rs`.
     pub(crate) file: String,
     pub(crate) parent: usize,
     pub(crate) children: BTreeMap<Name, usize>,

@@ -5,7 +5,7 @@ use std::net::TcpStream;
 
 use serde_json::{Value, json};
 
-use crate::program::{folder, start, wait_for};
+use crate::program::{folder, run, start, wait_for};
 
 fn post(address: &str, path: &str, body: &Value) -> Value {
     let (mut stream, body) = (TcpStream::connect(address).unwrap(), body.to_string());
@@ -82,4 +82,23 @@ fn the_page_takes_tasks_as_a_site_does() {
     ] {
         assert_eq!(submit(json!([task]))["error"], says);
     }
+}
+
+#[test]
+fn only_who_watches_a_slow_build_is_told_of_a_fast_one() {
+    let folder = folder("slow-build");
+    let notes = |options: &[&str]| {
+        let ended = run(
+            "simulate",
+            &folder,
+            &[&["--scenario=single-robot", "--duration=1"], options].concat(),
+        );
+        assert_eq!(ended.code, Some(0), "{ended:?}");
+        let is_note = |line: &&str| line.contains("slow build") && line.contains("--release");
+        ended.err.lines().filter(is_note).count()
+    };
+    let live = ["--live", "--no-open", "--speed=100", "--http=127.0.0.1:0"];
+    assert_eq!(notes(&live), usize::from(cfg!(debug_assertions)));
+    assert_eq!(notes(&[&live[..], &["--quiet"]].concat()), 0);
+    assert_eq!(notes(&["--no-report"]), 0);
 }

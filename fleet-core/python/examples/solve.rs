@@ -1,5 +1,5 @@
 //! The program `solve`, with the compiled libraries and the profile of the wheel. The tests compare the two.
 
 fn main() -> std::process::ExitCode {
-    fleet_examples::solve::main()
+    fleet_simulator::solve::main()
 }

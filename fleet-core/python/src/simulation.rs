@@ -9,7 +9,7 @@ use std::time::Instant;
 
 use fleet_core::allocate::custom::CustomAllocator;
 use fleet_core::sim::Violation;
-use fleet_examples::simulate;
+use fleet_simulator::simulate;
 use pyo3::prelude::*;
 
 use crate::allocator::{Allocator, Log, Rejected};

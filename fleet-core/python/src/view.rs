@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use fleet_core::allocate::custom;
 use fleet_core::{Abilities, Place, Robot, RobotId, Standing, Task, TaskId, Travel, UtcTime};
-use fleet_examples::scenario::Scenario;
+use fleet_simulator::scenario::Scenario;
 use pyo3::prelude::*;
 use pyo3::types::PyList;
 
