@@ -206,21 +206,18 @@ impl Division {
         parts.chain([own]).max_by_key(size).unwrap_or(own)
     }
 
-    /// The part from which a stop is served, unless that is the main one, or the stop has no vertex.
-    pub(crate) fn side_part(&self, stop: Place) -> Option<u32> {
-        if self.nowhere() == 1 {
+    /// The part from which a stop is served, unless that is the main one. If the stop `needs_vertex` and has none, it is in a part
+    /// to which no way leads.
+    pub(crate) fn side_part(&self, stop: Place, needs_vertex: bool) -> Option<u32> {
+        let (point, rules) = (stop.point()?, self.rules());
+        // To find the vertex of a stop takes a while, and most roadmaps have one part.
+        if self.nowhere() == 1 && (!needs_vertex || rules.roadmap.vertex_at(point).is_some()) {
             return None;
         }
-        let point = stop.point()?;
-        let part = self.part_at(point, self.rules().vertex_for(point)?);
-        (part != self.main).then_some(part)
-    }
-
-    /// If `stop` has no vertex, a part to which no way leads.
-    pub(crate) fn part_without_vertex(&self, stop: Place) -> Option<u32> {
-        let (point, rules) = (stop.point()?, self.rules());
-        let vertex = rules.roadmap.vertex_at(point).or_else(|| rules.vertex_for(point));
-        vertex.is_none().then(|| self.nowhere())
+        match rules.vertex_for(point) {
+            Some(vertex) => Some(self.part_at(point, vertex)).filter(|part| *part != self.main),
+            None => needs_vertex.then(|| self.nowhere()),
+        }
     }
 
     /// The last part, which has no vertices.

@@ -193,10 +193,10 @@ impl Kinds {
             // Between the two sides of a door lies a centre line for large robots, so the sides do not matter.
             let is_side = |end| matches!(roadmap.use_of(end), VertexUse::OneDirection(_));
             let is_needed = !is_side(roadmap.lane(lane).from) && !is_side(roadmap.lane(lane).to);
-            let shuts_hub = planned.from == planned.to && is_needed;
-            for lane in from_outside.filter(|_| shuts_hub).chain([&lane]) {
-                self.mix.shut[*lane as usize] |= 1 << number;
+            if planned.from == planned.to && is_needed {
+                from_outside.for_each(|lane| self.mix.shut[*lane as usize] |= 1 << number);
             }
+            self.mix.shut[lane as usize] |= 1 << number;
         }
         self.mix.sizes.push(size);
         self.kinds.push(Kind {

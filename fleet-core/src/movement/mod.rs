@@ -8,7 +8,7 @@
 //!
 //! - The leader keeps a *table* with the room that each robot holds, its *base*: lines with a width. It grants a move only
 //!   if that overlaps the room of no other robot, so a mistake of the planner costs only time.
-//! - The leader plans whole ways in seconds, in a *timetable*, and grants their moves in its order. *Gates* hold robots back
+//! - The leader plans whole ways in seconds, in a *timetable*, and grants their moves in its order. *Bottlenecks* hold robots back
 //!   before stations and passages. The lockstep planner only frees robots that are jammed.
 //! - A majority of the witnesses stores each grant before the robot hears of it. A new leader goes on with that table.
 //! - Grants never expire. Floor is free again when its robot reports that it has left, or a person

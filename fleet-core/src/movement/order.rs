@@ -16,7 +16,7 @@ pub(super) const MAX_CLOSURES: usize = 64;
 /// A robot comes nearer to a closure only by more than this many metres. Rounding errors must not bar a way along its edge.
 const NEARER: f64 = 1e-6;
 
-/// An order for [`Node::order_floor`](crate::Node::order_floor).
+/// An order for [`Turn::order_floor`](crate::Turn::order_floor).
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub enum FloorOrder {

@@ -11,7 +11,7 @@ use super::roadmap::{Floor, Line, Roadmap, along, is_on};
 use super::walls::Walls;
 use crate::ability::{Abilities, Ability};
 use crate::computation::{Slicer, at_once};
-use crate::invalid::{Invalid, Problem, in_range};
+use crate::invalid::{Invalid, in_range, refuse};
 use crate::ledger::fingerprint;
 use crate::place::{Place, Point};
 use crate::resource::Region;
@@ -100,16 +100,13 @@ impl Rules {
     pub fn new(roadmap: Roadmap, tolerance: f64) -> Result<Self, Invalid> {
         in_range("tolerance", tolerance, 0.01, roadmap.radius())?;
         if tolerance == roadmap.radius() {
-            return Err(Invalid::new(
-                "tolerance",
-                Problem::Other("leaves no room for a body"),
-            ));
+            return refuse("tolerance", "leaves no room for a body");
         }
         let lanes = (0..roadmap.lane_count() as u32).map(|lane| (roadmap.lane(lane), roadmap.bends(lane)));
         let mut lengths: Vec<f64> = lanes.clone().map(|(lane, _)| lane.length).collect();
         lengths.order_by(f64::total_cmp);
         let Some(median) = lengths.get(lengths.len() / 2) else {
-            return Err(Invalid::new("roadmap", Problem::Other("has no lanes")));
+            return refuse("roadmap", "has no lanes");
         };
         let points =
             (0..roadmap.vertex_count() as u32).map(|vertex| fingerprint(&bits(roadmap.point(vertex))));
@@ -226,8 +223,10 @@ impl Rules {
     /// If a place has no [vertex](Self::vertex_for).
     pub fn with_parking(mut self, places: &[Point]) -> Result<Self, Invalid> {
         if let Some(k) = places.iter().position(|place| self.vertex_for(*place).is_none()) {
-            let problem = Problem::Other("is not at a vertex of the roadmap, nor on open floor");
-            return Err(Invalid::new(format!("parking[{k}]"), problem));
+            return refuse(
+                format!("parking[{k}]"),
+                "is not at a vertex of the roadmap, nor on open floor",
+            );
         }
         self.parking = self.vertices_for(places);
         Ok(self)
@@ -338,10 +337,7 @@ impl Rules {
             .last()
             .is_some_and(|last| *last as usize >= self.roadmap.lane_count())
         {
-            true => Err(Invalid::new(
-                "lanes",
-                Problem::Other("has one that the roadmap lacks"),
-            )),
+            true => refuse("lanes", "has one that the roadmap lacks"),
             false => Ok(lanes.into()),
         }
     }

@@ -50,6 +50,6 @@ pub struct Holder {
     /// For how long the robot has come no nearer to its goal, and why. Only the leader knows this, and tells it from 3 s
     /// on. An obstacle that the robot reports is told at once.
     pub wait: Option<(Duration, Blockage)>,
-    /// For how long the robot has waited for its turn at a gate, such as a stop or a single lane. Only the leader knows this.
+    /// For how long the robot has waited for its turn at a bottleneck, such as a stop or a single lane. Only the leader knows this.
     pub queued: Option<Duration>,
 }

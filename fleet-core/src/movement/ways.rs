@@ -1,8 +1,8 @@
 //! Whether a way leads to a goal at all, whatever the planner thinks.
 
-use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 
+use crate::graph::breadth_first;
 use crate::movement::roadmap::Roadmap;
 
 /// The lanes of a way from `start` to `goal`, on a floor without robots. It takes only lanes that are open.
@@ -11,20 +11,21 @@ pub(super) fn fewest_lanes(
     [start, goal]: [u32; 2],
     is_open: impl Fn(u32) -> bool,
 ) -> Option<Vec<u32>> {
-    let mut next = alloc::vec![None; roadmap.vertex_count()];
-    let mut queue = VecDeque::from([goal]);
-    while let Some(vertex) = queue.pop_front() {
-        if vertex == start {
-            let after = |lane: &u32| next[roadmap.lane(*lane).to as usize];
-            return Some(core::iter::successors(next[start as usize], after).collect());
-        }
-        for &lane in roadmap.lanes_to(vertex) {
-            let from = roadmap.lane(lane).from;
-            if from != goal && next[from as usize].is_none() && is_open(lane) {
-                next[from as usize] = Some(lane);
-                queue.push_back(from);
-            }
-        }
-    }
-    None
+    let with_start = |lane: &u32| (*lane, roadmap.lane(*lane).from);
+    let arriving = |vertex| roadmap.lanes_to(vertex).iter().map(with_start);
+    breadth_first(goal, arriving, is_open, |vertex| vertex == start)
+}
+
+/// The same to the nearest of several goals.
+pub(super) fn lanes_to_nearest(
+    roadmap: &Roadmap,
+    start: u32,
+    is_open: impl Fn(u32) -> bool,
+    is_goal: impl Fn(u32) -> bool,
+) -> Option<Vec<u32>> {
+    let with_end = |lane: &u32| (*lane, roadmap.lane(*lane).to);
+    let leaving = |vertex| roadmap.lanes_from(vertex).iter().map(with_end);
+    let mut lanes = breadth_first(start, leaving, is_open, is_goal)?;
+    lanes.reverse();
+    Some(lanes)
 }

@@ -1,11 +1,11 @@
 //! Lifts and resources as floor for a number of robots. A zone for one robot is a single vertex for the planner.
 
-use alloc::collections::VecDeque;
 use alloc::vec;
 use alloc::vec::Vec;
 
 use super::roadmap::{Floor, Line, Roadmap, distance_to, reaches};
 use super::rules::Rules;
+use super::ways::fewest_lanes;
 use crate::computation::Slicer;
 use crate::invalid::Invalid;
 use crate::resource::{Kind, Region, Resource};
@@ -104,10 +104,7 @@ impl Zone {
     }
 
     fn vertices(&self) -> impl Iterator<Item = u32> {
-        self.floor.iter().map_while(|floor| match floor {
-            Floor::Vertex(vertex) => Some(*vertex),
-            Floor::Lane(_) => None,
-        })
+        self.floor.iter().map_while(|floor| floor.vertex())
     }
 
     pub(super) fn lanes(&self) -> impl Iterator<Item = u32> {
@@ -244,20 +241,8 @@ impl Zones {
         [from, to]: [u32; 2],
         is_barred: &dyn Fn(u32) -> bool,
     ) -> Option<Vec<u32>> {
-        let (mut next, mut queue) = (SortedMap::new(), VecDeque::from([to]));
-        while let Some(vertex) = queue.pop_front().filter(|vertex| *vertex != from) {
-            for &lane in roadmap.lanes_to(vertex) {
-                let before = roadmap.lane(lane).from;
-                let is_open = self.hub(before) == self.hub(to) && !is_barred(lane);
-                if is_open && before != to && !next.contains_key(&before) {
-                    next.insert(before, lane);
-                    queue.push_back(before);
-                }
-            }
-        }
-        let after = |lane: &u32| next.get(&roadmap.lane(*lane).to).copied();
-        let lanes = core::iter::successors(next.get(&from).copied(), after);
-        (from == to || next.contains_key(&from)).then(|| lanes.collect())
+        let is_open = |lane| self.hub(roadmap.lane(lane).from) == self.hub(to) && !is_barred(lane);
+        fewest_lanes(roadmap, [from, to], is_open)
     }
 }
 

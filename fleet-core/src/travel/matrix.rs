@@ -2,7 +2,7 @@ use alloc::format;
 use alloc::vec::Vec;
 
 use super::{PlaceError, Travel};
-use crate::invalid::{Invalid, Problem};
+use crate::invalid::{Invalid, Problem, refuse};
 use crate::place::{Place, Point};
 
 /// A table of distances between numbered sites: measured ways, or another planner's answers.
@@ -33,10 +33,7 @@ impl Matrix {
     /// If the table has another size, or holds a NaN, a negative distance, or a diagonal that is not zero.
     pub fn new(sites: usize, metres: Vec<f64>) -> Result<Self, Invalid> {
         if sites.checked_mul(sites) != Some(metres.len()) {
-            return Err(Invalid::new(
-                "metres",
-                Problem::Other("must hold sites x sites distances"),
-            ));
+            return refuse("metres", "must hold sites x sites distances");
         }
         for (k, &value) in metres.iter().enumerate() {
             let field = || format!("metres[{}][{}]", k / sites, k % sites);

@@ -3,7 +3,7 @@ use alloc::vec::Vec;
 use petgraph::graph::{DiGraph, NodeIndex};
 use serde::{Deserialize, Serialize};
 
-use crate::invalid::{Invalid, Problem, at_most, in_range, positive};
+use crate::invalid::{Invalid, at_most, in_range, positive, refuse};
 use crate::limits;
 use crate::place::{Place, Point};
 
@@ -143,17 +143,14 @@ impl RoadMap {
 fn check_road(road: &Road, vertices: usize) -> Result<u64, Invalid> {
     for (field, vertex) in [("from", road.from), ("to", road.to)] {
         if vertex as usize >= vertices {
-            return Err(Invalid::new(
+            return refuse(
                 field,
-                Problem::Other("names a vertex that is not in `vertices` (numbered from 0)"),
-            ));
+                "names a vertex that is not in `vertices` (numbered from 0)",
+            );
         }
     }
     if road.from == road.to {
-        return Err(Invalid::new(
-            "to",
-            Problem::Other("must not be the vertex where the edge begins"),
-        ));
+        return refuse("to", "must not be the vertex where the edge begins");
     }
     positive("length", road.length, limits::ROAD_LENGTH)?;
     let metres = in_range("length", road.length, 1e-6, limits::ROAD_LENGTH)?;

@@ -1,7 +1,5 @@
-use alloc::collections::BinaryHeap;
 use alloc::vec;
 use alloc::vec::Vec;
-use core::cmp::Reverse;
 use core::fmt;
 
 use petgraph::Direction;
@@ -10,6 +8,7 @@ use petgraph::visit::EdgeRef;
 
 use super::nearest::Nearest;
 use super::{CacheStats, Costs, DEFAULT_CACHE_BYTES, FieldCache, PlaceError, RoadMap, Travel};
+use crate::graph::{BestFirst, rank_u64};
 use crate::place::{Place, Point};
 
 /// No way, in micrometres.
@@ -172,22 +171,12 @@ fn field<'a>(cache: &'a mut FieldCache<u64>, graph: &Graph, anchor: u32) -> &'a 
 }
 
 /// Dijkstra's algorithm against the direction of the edges, into a flat field that begins as `NONE`.
-///
-/// petgraph's own answers in a hash map, which a field would have to be copied from.
 fn search(graph: &Graph, anchor: u32, field: &mut [u64]) {
-    let mut open = BinaryHeap::from([(Reverse(0), anchor)]);
-    field[anchor as usize] = 0;
-    while let Some((Reverse(length), at)) = open.pop() {
-        if length > field[at as usize] {
-            continue;
-        }
+    let mut search = BestFirst::new(field, rank_u64);
+    search.reach(anchor, 0);
+    while let Some((at, length, _)) = search.pop() {
         for edge in graph.edges_directed(NodeIndex::new(at as usize), Direction::Incoming) {
-            let before = edge.source().index();
-            let length = length + edge.weight();
-            if length < field[before] {
-                field[before] = length;
-                open.push((Reverse(length), before as u32));
-            }
+            search.reach(edge.source().index() as u32, length + edge.weight());
         }
     }
 }

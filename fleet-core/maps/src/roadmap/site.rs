@@ -112,7 +112,7 @@ impl SiteMap {
     }
 
     /// Like [`roadmap`](Self::roadmap), with lanes that follow the walls of an occupancy map, at any angle. A corridor in which
-    /// two robots fit side by side gets a lane for each direction. Robots deliver much more on this roadmap, so prefer it.
+    /// two robots fit side by side gets a lane for each direction. Robots deliver more on this roadmap, so prefer it.
     ///
     /// Returns `None` if no level is an occupancy map on which the robot is four cells wide, or if the map gives no such roadmap.
     /// [`roadmap`](Self::roadmap) then gives one, or says why it cannot.

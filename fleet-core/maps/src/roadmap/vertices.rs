@@ -3,10 +3,10 @@
 //! Each point where the robot fits belongs to its nearest vertex. Two vertices whose points touch get a road, unless others
 //! already make a short way between them. So the roads connect all that the floor connects.
 
-use std::cmp::Reverse;
-use std::collections::{BTreeSet, BinaryHeap};
+use std::collections::BTreeSet;
 
 use fleet_core::Point;
+use fleet_core::graph::{BestFirst, rank_u64};
 use fleet_core::movement::VertexUse;
 use ordered_float::OrderedFloat;
 
@@ -230,13 +230,15 @@ impl<'a> Vertices<'a> {
         ranked.sort_unstable();
         let (mut chosen, mut links) = (Vec::new(), vec![Vec::new(); self.all.len()]);
         let mut in_the_way = vec![false; self.all.len()];
+        let mut metres = vec![f64::INFINITY; self.all.len()];
         for (rank, OrderedFloat(length), road @ &(from, to, _)) in ranked {
             let steps = match rank {
                 (false, 0) => 0.0,
                 (true, 0) => CLOSE_BY,
                 _ => THROUGH_STOP,
             };
-            if !is_within(&links, from, to, STRETCH * length + steps * self.pitch) {
+            let most = STRETCH * length + steps * self.pitch;
+            if !is_within(&links, from, to, most, &mut metres) {
                 links[from].push((to, length));
                 links[to].push((from, length));
                 chosen.push(road);
@@ -252,21 +254,21 @@ impl<'a> Vertices<'a> {
 }
 
 /// Whether `links` make a way between two vertices that is no longer than `most`.
-fn is_within(links: &[Vec<(usize, f64)>], from: usize, to: usize, most: f64) -> bool {
-    let (mut open, mut seen) = (
-        BinaryHeap::from([(Reverse(OrderedFloat(0.0)), from)]),
-        BTreeSet::new(),
-    );
-    while let Some((Reverse(OrderedFloat(behind)), at)) = open.pop() {
-        if !seen.insert(at) {
-            continue;
-        }
-        for &(next, more) in links[at].iter().filter(|(_, more)| behind + more <= most) {
-            if next == to {
-                return true;
-            }
-            open.push((Reverse(OrderedFloat(behind + more)), next));
+///
+/// All searches share `metres`, so that each pays only for the vertices that it reaches. They are infinite before and after.
+fn is_within(links: &[Vec<(usize, f64)>], from: usize, to: usize, most: f64, metres: &mut [f64]) -> bool {
+    // The bits of a positive number sort as it does.
+    let mut search = BestFirst::new(metres, |vertex, metres: f64| rank_u64(vertex, metres.to_bits()));
+    let (mut reached, mut is_found) = (vec![from], false);
+    search.reach(from as u32, 0.0);
+    while !is_found && let Some((at, behind, _)) = search.pop() {
+        let ahead = links[at as usize].iter();
+        for &(next, more) in ahead.filter(|(_, more)| behind + more <= most) {
+            is_found |= next == to;
+            search.reach(next as u32, behind + more);
+            reached.push(next);
         }
     }
-    false
+    reached.iter().for_each(|vertex| metres[*vertex] = f64::INFINITY);
+    is_found
 }

@@ -1,7 +1,6 @@
 //! A directed graph, and searches from several vertices at once: Dijkstra's, and A*.
 
-use std::cmp::Reverse;
-use std::collections::BinaryHeap;
+use fleet_core::graph::{BestFirst, rank_u64};
 
 use super::{Length, Link, NONE};
 
@@ -54,13 +53,12 @@ impl Graph {
     }
 }
 
-/// A search that may end early. The next one reuses its memory, and so pays only for the vertices that it reaches.
+/// A search that may end early. The next one reuses its field, and so pays only for the vertices that it reaches.
 pub(super) struct Search {
     /// The length of the best way that was found to each vertex.
     pub(super) field: Vec<Length>,
     /// The vertices to which a way was found.
     pub(super) reached: Vec<u32>,
-    open: BinaryHeap<Reverse<u128>>,
 }
 
 impl Search {
@@ -68,7 +66,6 @@ impl Search {
         Search {
             field: vec![NONE; graph.vertices()],
             reached: Vec::new(),
-            open: BinaryHeap::new(),
         }
     }
 
@@ -82,40 +79,29 @@ impl Search {
         mut goes_on: impl FnMut(u32, Length, Length) -> bool,
         mut improved: impl FnMut(u32, u32),
     ) {
-        let Search { field, reached, open } = self;
+        let Search { field, reached } = self;
         reached.drain(..).for_each(|vertex| field[vertex as usize] = NONE);
-        open.clear();
-        let mut reach = |field: &mut [Length], open: &mut BinaryHeap<_>, vertex: u32, length: Length| {
-            if std::mem::replace(&mut field[vertex as usize], length) == NONE {
+        // Many ways on cells are equally long, so the one that is nearest to its goal goes first.
+        let mut search = BestFirst::new(field, |vertex, length: Length| {
+            let rest = ahead(vertex);
+            rank_u64(vertex, length.saturating_add(rest)) | u128::from(rest >> 20 << 32)
+        });
+        for &(vertex, length) in sources {
+            let is_new = search.cost(vertex) == NONE;
+            if search.reach(vertex, length) && is_new {
                 reached.push(vertex);
             }
-            // One number compares faster than three. Many ways on cells are equally long, so the one that is nearest to
-            // its goal goes first.
-            let rest = ahead(vertex);
-            let tie = rest >> 20 << 32 | u64::from(vertex);
-            open.push(Reverse(
-                u128::from(length.saturating_add(rest)) << 64 | u128::from(tie),
-            ));
-        };
-        for &(vertex, length) in sources {
-            if length < field[vertex as usize] {
-                reach(field, open, vertex, length);
-            }
         }
-        while let Some(Reverse(next)) = open.pop() {
-            let (at, sum) = (next as u32, (next >> 64) as Length);
-            let length = field[at as usize];
-            if sum > length.saturating_add(ahead(at)) {
-                continue;
-            }
-            if !goes_on(at, length, sum) {
-                return;
-            }
+        while let Some((at, length, rank)) = search.pop()
+            && goes_on(at, length, (rank >> 64) as Length)
+        {
             for &(to, more) in graph.links_of(at as usize) {
-                let length = length.saturating_add(more);
-                if length < field[to as usize] {
-                    reach(field, open, to, length);
+                let is_new = search.cost(to) == NONE;
+                if search.reach(to, length.saturating_add(more)) {
                     improved(to, at);
+                    if is_new {
+                        reached.push(to);
+                    }
                 }
             }
         }

@@ -18,7 +18,7 @@ use crate::ids::{NodeId, scramble};
 use crate::output::Event;
 use crate::place::Point;
 use crate::planted::{self, Bug};
-use crate::time::Time;
+use crate::time::{Repeat, Time};
 
 /// What the robot loop knows of the body.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Hash, Debug)]
@@ -85,7 +85,7 @@ pub(crate) struct Follower {
     /// The latest report, and whether the leader has answered its content.
     sent: Option<Report>,
     is_answered: bool,
-    next: Time,
+    timer: Repeat,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -98,7 +98,7 @@ struct Holding {
 
 impl Follower {
     pub(crate) fn next_timeout(&self) -> Option<Time> {
-        (self.is_on && self.posture.is_some()).then_some(self.next)
+        (self.is_on && self.posture.is_some()).then_some(self.timer.next())
     }
 
     /// Takes the news of the robot loop. Returns what the body may do, or `None` in a fleet without traffic control. A halted
@@ -315,8 +315,11 @@ impl Follower {
             true => cx.config.retry,
             false => cx.config.heartbeat,
         };
-        self.next = self.sent.map_or(now, |sent| sent.stamp.sent + pause);
-        if !is_new && now < self.next {
+        self.timer = match self.sent {
+            Some(sent) if !is_new => Repeat::at(sent.stamp.sent + pause),
+            _ => Repeat::at(now),
+        };
+        if !self.timer.is_due(now, cx.config.retry) {
             return;
         }
         let revision = self
@@ -336,7 +339,7 @@ impl Follower {
             reads_limits: None,
         };
         let is_repeat = !is_new && !self.is_answered;
-        (self.sent, self.is_answered, self.next) = (Some(report), false, now + cx.config.retry);
+        (self.sent, self.is_answered) = (Some(report), false);
         match self.leader.filter(|_| !is_repeat) {
             Some(leader) => self.repeat(leader, cx),
             None => {

@@ -116,15 +116,12 @@ impl Route {
             self.pass(1);
         }
         let is_at = |point: Point| point.distance(here) <= tolerance;
-        let starts = [self.from]
-            .into_iter()
-            .chain(self.ahead.iter().map(|to| to.point));
-        let is_under = |(from, to): (Point, &Waypoint)| match to.by_lift {
+        let is_under = |([from, _], to): (Line, &Waypoint)| match to.by_lift {
             true => is_at(from) || is_at(to.point),
             false => is_on(here, [from, to.point], self.width(to)),
         };
         // A route can pass a point twice. Only the first time is sure.
-        let Some(behind) = starts.zip(&self.ahead).position(is_under) else {
+        let Some(behind) = self.lines().position(is_under) else {
             // Between two levels a body has no place on the map, and may tell one between the ends of its ride.
             let is_in_ride = |to: &Waypoint| to.by_lift && is_on(here, [self.from, to.point], tolerance);
             return is_at(self.from) || self.ahead.front().is_some_and(is_in_ride);
@@ -213,16 +210,11 @@ impl Route {
     fn earlier_line_near(&self, here: Point, under: usize) -> Option<usize> {
         let reach = DOUBT * self.tolerance.0;
         let is_near = |point: Point| point.distance(here) <= reach;
-        let starts = [self.from]
-            .into_iter()
-            .chain(self.ahead.iter().map(|to| to.point));
-        let first = starts
-            .zip(&self.ahead)
-            .take(under)
-            .position(|(from, to)| match to.by_lift {
-                true => is_near(from),
-                false => is_on(here, [from, to.point], reach),
-            })?;
+        let passes = |(line, to): (Line, &Waypoint)| match to.by_lift {
+            true => is_near(line[0]),
+            false => is_on(here, line, reach),
+        };
+        let first = self.lines().take(under).position(passes)?;
         let leads_away = |to: &Waypoint| !is_near(to.point);
         self.ahead.range(first..under).any(leads_away).then_some(first)
     }

@@ -8,7 +8,7 @@ use ordered_float::OrderedFloat;
 
 use super::booking::Action;
 use super::jams::{self, Jams, Outcome};
-use super::layout::Gate;
+use super::layout::Bottleneck;
 use super::obstacles::Obstacles;
 use super::parking;
 use super::preparation::Prepared;
@@ -39,7 +39,7 @@ const GAIN: f64 = 1.5;
 const STOPS_ON_OPEN_FLOOR: f64 = 15.0;
 /// The most seconds until a robot that waits looks for a way again.
 const REVIEW: f64 = 16.0;
-/// A robot that stands within this many moves of a gate waits for that gate. Robots stand only where moves end, so a
+/// A robot that stands within this many moves of a bottleneck waits for that bottleneck. Robots stand only where moves end, so a
 /// queue is as many moves long on a coarse roadmap as on a fine one.
 const CLOSE: usize = 12;
 
@@ -149,26 +149,29 @@ impl Dispatcher {
         next.is_some_and(|next| next.action == Action::Drive)
     }
 
-    /// For how long `robot` has been in the queue of a gate.
+    /// For how long `robot` has been in the queue of a bottleneck.
     pub(super) fn queued(&self, robot: RobotId, now: Time) -> Option<Duration> {
         let trip = &self.router.trips[*self.slots.get(&robot)?];
-        let since = trip.awaited_gate().and(trip.queued_since)?;
+        let since = trip.awaited_bottleneck().and(trip.queued_since)?;
         Some(Duration::try_from_secs_f64(now.as_secs_f64() - since).unwrap_or_default())
     }
 
-    /// If `robot` is on its way to work: the gate in whose queue it is, or the passage or the stop that is close ahead.
-    pub(super) fn gate_ahead(&self, robot: RobotId) -> Option<Gate> {
+    /// If `robot` is on its way to work: the bottleneck in whose queue it is, or the passage or the stop that is close ahead.
+    pub(super) fn bottleneck_ahead(&self, robot: RobotId) -> Option<Bottleneck> {
         let (slot, layout) = (*self.slots.get(&robot)?, &self.router.layout);
         let trip = &self.router.trips[slot];
         let stop = trip.stop().filter(|_| trip.can_drive)?.vertex;
-        let here = trip.tip.vertex.map(|vertex| layout[vertex].gate);
-        let is_gate = |vertex: &u32| match layout[*vertex].gate {
-            gate @ Gate::Passage(_) => Some(gate) != here,
+        let here = trip.tip.vertex.map(|vertex| layout[vertex].bottleneck);
+        let is_bottleneck = |vertex: &u32| match layout[*vertex].bottleneck {
+            bottleneck @ Bottleneck::Passage(_) => Some(bottleneck) != here,
             _ => Some(*vertex) == stop,
         };
         let moves = self.router.timetable[slot].planned().take(CLOSE);
-        let next = moves.filter_map(|planned| planned.step.end.vertex).find(is_gate);
-        trip.awaited_gate().or(next.map(|vertex| layout[vertex].gate))
+        let next = moves
+            .filter_map(|planned| planned.step.end.vertex)
+            .find(is_bottleneck);
+        trip.awaited_bottleneck()
+            .or(next.map(|vertex| layout[vertex].bottleneck))
     }
 
     /// Returns whether the bound on work has left something to do.
@@ -197,7 +200,7 @@ impl Dispatcher {
         parking::send_idle_robots(&mut self.router, robots, cx.now.time);
         self.clear_places();
         self.route_the_due(false, robots);
-        self.serve_gates(robots);
+        self.serve_bottlenecks(robots);
         self.route_the_due(true, robots);
         self.improve();
         let is_cut_short = self.router.work >= WORK;
@@ -365,9 +368,9 @@ impl Dispatcher {
         }
         let taken = router.taken_stop(slot);
         if let Some(entrance) = taken {
-            let (gate, span) = (router.layout[entrance].gate, [router.now; 2]);
+            let (bottleneck, span) = (router.layout[entrance].bottleneck, [router.now; 2]);
             router.trips[slot].queue(Visit {
-                gate,
+                bottleneck,
                 entrance,
                 convoy: None,
                 span,
@@ -393,12 +396,20 @@ impl Dispatcher {
         })
     }
 
-    fn serve_gates(&mut self, robots: &mut Robots) {
-        let gates: SortedSet<Gate> = self.router.trips.iter().filter_map(Trip::awaited_gate).collect();
-        for gate in gates {
+    fn serve_bottlenecks(&mut self, robots: &mut Robots) {
+        let bottlenecks: SortedSet<Bottleneck> = self
+            .router
+            .trips
+            .iter()
+            .filter_map(Trip::awaited_bottleneck)
+            .collect();
+        for bottleneck in bottlenecks {
             let mut served = SortedSet::new();
             while self.router.work < WORK
-                && let Some(slot) = self.router.next_at(gate).filter(|slot| served.insert(*slot))
+                && let Some(slot) = self
+                    .router
+                    .next_at(bottleneck)
+                    .filter(|slot| served.insert(*slot))
             {
                 self.router.admit(slot);
                 self.route(slot, robots);
@@ -460,10 +471,10 @@ impl Dispatcher {
                 .ahead_of(slot)
                 .filter(|_| router.timetable[slot].granted == 0);
             let before = match trip.state {
-                State::Queued(visit, _) => *visitors.entry(visit.gate).or_insert_with(|| {
+                State::Queued(visit, _) => *visitors.entry(visit.bottleneck).or_insert_with(|| {
                     let slots = router
-                        .gates()
-                        .visitors(visit.gate)
+                        .bottlenecks()
+                        .visitors(visit.bottleneck)
                         .into_iter()
                         .map(|(other, _)| other);
                     slots.max_by_key(|other| OrderedFloat(watches[*other].got_on))

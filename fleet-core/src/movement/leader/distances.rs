@@ -1,15 +1,14 @@
 //! The metres from each vertex to a goal, on a floor without traffic. They guide the search for a way.
 
-use alloc::collections::BinaryHeap;
 use alloc::sync::Arc;
 use alloc::vec;
 use alloc::vec::Vec;
-use core::cmp::Reverse;
 
 use super::booking::Body;
 use super::gait::Direction;
 use super::layout::Layout;
 use super::obstacles::Obstacles;
+use crate::graph::{BestFirst, rank_u32};
 use crate::movement::kinds::Kinds;
 use crate::movement::table::Position;
 use crate::place::Point;
@@ -99,25 +98,21 @@ impl Field {
         // By vertex: the neighbour that has reached it first, and the metres to that.
         let mut first: Vec<Option<(u32, f32)>> = vec![None; metres.len()];
         // The bits of a positive number sort as it does.
-        let entry = |metres: f32, vertex: u32| Reverse(u64::from(metres.to_bits()) << 32 | u64::from(vertex));
-        let mut open = BinaryHeap::new();
+        let mut search = BestFirst::new(&mut metres, |vertex, cost: f32| rank_u32(vertex, cost.to_bits()));
         for vertex in anchors.iter().copied().chain(goal.vertex) {
-            metres[vertex as usize] = roadmap.point(vertex).distance(goal.point) as f32;
-            open.push(entry(metres[vertex as usize], vertex));
+            search.reach(vertex, roadmap.point(vertex).distance(goal.point) as f32);
         }
-        while let Some(next) = open.pop() {
-            let (vertex, here) = (next.0 as u32, metres[next.0 as u32 as usize]);
-            if next != entry(here, vertex) {
-                continue;
-            }
+        while let Some((vertex, here, _)) = search.pop() {
             for &number in roadmap.lanes_to(vertex) {
                 let lane = roadmap.lane(number);
-                let (from, length) = (lane.from as usize, lane.length_at(body.gait.speed) as f32);
-                if metres[from] <= here || is_barred[number as usize] || kinds.mix.is_shut(number, body.kind)
+                let (from, length) = (lane.from, lane.length_at(body.gait.speed) as f32);
+                if search.cost(from) <= here
+                    || is_barred[number as usize]
+                    || kinds.mix.is_shut(number, body.kind)
                 {
                     continue;
                 }
-                let (other, its_length) = *first[from].get_or_insert((vertex, length));
+                let (other, its_length) = *first[from as usize].get_or_insert((vertex, length));
                 let towards = |to: u32| Direction::of([roadmap.point(lane.from), roadmap.point(to)]);
                 let is_square = other != vertex
                     && layout[lane.from].is_open
@@ -125,12 +120,9 @@ impl Field {
                     && towards(vertex).cosine(towards(other)).abs() < 0.3;
                 let mut further = here + length;
                 if is_square {
-                    further = further.min(wave([here, metres[other as usize]], [length, its_length]));
+                    further = further.min(wave([here, search.cost(other)], [length, its_length]));
                 }
-                if further < metres[from] {
-                    metres[from] = further;
-                    open.push(entry(further, lane.from));
-                }
+                search.reach(from, further);
             }
         }
         Field {

@@ -1,7 +1,6 @@
 //! Brings robots to where the planner can take them over: onto the roadmap, away from robots that stand too near, and out of a
 //! closure or of a zone that others are in too.
 
-use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 
 use ordered_float::OrderedFloat;
@@ -13,6 +12,7 @@ use super::spots::Spots;
 use crate::context::Context;
 use crate::movement::roadmap::{Floor, Line, Roadmap, rest_of, share_of};
 use crate::movement::table::{Base, Position, Step};
+use crate::movement::ways::lanes_to_nearest;
 use crate::place::Point;
 use crate::sorted::{Sort, SortedMap};
 use crate::travel;
@@ -196,36 +196,21 @@ impl Entrant<'_, '_> {
     fn leave_zone(&mut self, start: u32) -> bool {
         let (who, kinds) = (self.who, self.grants.kinds);
         let roadmap = &kinds.rules.roadmap;
-        let (mut before, mut queue) = (SortedMap::new(), VecDeque::from([start]));
-        while let Some(vertex) = queue.pop_front() {
-            if !kinds.zones.contain(vertex) {
-                let earlier = |lane: &u32| before.get(&roadmap.lane(*lane).from).copied();
-                let lanes: Vec<u32> = core::iter::successors(before.get(&vertex).copied(), earlier).collect();
-                for lane in lanes.into_iter().rev() {
-                    if !self
-                        .grants
-                        .grant(who, self.base, Step::along(lane, roadmap), Reason::Leaving)
-                    {
-                        break;
-                    }
-                }
-                return !self.base.steps.is_empty();
-            }
-            for &lane in roadmap.lanes_from(vertex) {
-                let (to, step) = (roadmap.lane(lane).to, Step::along(lane, roadmap));
-                if to != start
-                    && !before.contains_key(&to)
-                    && !self.grants.is_closed(roadmap.lines(Floor::Lane(lane)), who.kind)
-                    && self
-                        .grants
-                        .allows(who, self.base, (roadmap.point(vertex), &step), Reason::Leaving)
-                {
-                    before.insert(to, lane);
-                    queue.push_back(to);
-                }
+        let is_open = |lane| {
+            let (from, step) = (roadmap.point(roadmap.lane(lane).from), Step::along(lane, roadmap));
+            !self.grants.is_closed(roadmap.lines(Floor::Lane(lane)), who.kind)
+                && self.grants.allows(who, self.base, (from, &step), Reason::Leaving)
+        };
+        let Some(lanes) = lanes_to_nearest(roadmap, start, is_open, |vertex| !kinds.zones.contain(vertex))
+        else {
+            return false;
+        };
+        for step in lanes.into_iter().map(|lane| Step::along(lane, roadmap)) {
+            if !self.grants.grant(who, self.base, step, Reason::Leaving) {
+                break;
             }
         }
-        false
+        !self.base.steps.is_empty()
     }
 }
 

@@ -1,4 +1,4 @@
-//! What the roadmap says about passing and waiting: where its gates are, and where a robot stands in nobody's way.
+//! What the roadmap says about passing and waiting: where its bottlenecks are, and where a robot stands in nobody's way.
 
 use alloc::vec::Vec;
 
@@ -12,7 +12,7 @@ use crate::sorted::{Sort, SortedMap};
 
 /// Floor that robots may have to queue for.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub(super) enum Gate {
+pub(super) enum Bottleneck {
     /// Vertices on which robots cannot pass each other, named by one of them: a single lane, a dead end, or a zone for one.
     Passage(u32),
     /// Any other vertex, for the robots that work there.
@@ -36,7 +36,7 @@ pub(super) enum Footing {
 
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Vertex {
-    pub(super) gate: Gate,
+    pub(super) bottleneck: Bottleneck,
     pub(super) footing: Footing,
     /// Whether robots can pass each other here, and whether they may also leave the lanes.
     pub(super) is_wide: bool,
@@ -121,9 +121,9 @@ impl Layout {
         let mut vertices = Vec::with_capacity(next.len());
         for (vertex, room) in all().zip(roadmap.room_ahead(slicer).await) {
             vertices.push(Vertex {
-                gate: match is_narrow(vertex) {
-                    true => Gate::Passage(passages[vertex] as u32),
-                    false => Gate::Stop(vertex as u32),
+                bottleneck: match is_narrow(vertex) {
+                    true => Bottleneck::Passage(passages[vertex] as u32),
+                    false => Bottleneck::Stop(vertex as u32),
                 },
                 footing: footing(vertex),
                 is_wide: is_wide[vertex],
@@ -141,16 +141,13 @@ impl Layout {
         self.zones.get(&floor).map_or(&[], Vec::as_slice)
     }
 
-    /// Whether a robot on `vertex` has left `gate` behind, and can go on while others come.
-    pub(super) fn is_clear_of(&self, gate: Gate, vertex: u32, roadmap: &Roadmap) -> bool {
-        let mut next = roadmap
-            .lanes_from(vertex)
-            .iter()
-            .map(|lane| roadmap.lane(*lane).to);
+    /// Whether a robot on `vertex` has left `bottleneck` behind, and can go on while others come.
+    pub(super) fn is_clear_of(&self, bottleneck: Bottleneck, vertex: u32, roadmap: &Roadmap) -> bool {
+        let mut next = roadmap.next_vertices(vertex);
         let own = &self[vertex];
         (own.is_wide || own.is_one_way)
-            && matches!(own.gate, Gate::Stop(_))
-            && next.all(|next| self[next].gate != gate)
+            && matches!(own.bottleneck, Bottleneck::Stop(_))
+            && next.all(|next| self[next].bottleneck != bottleneck)
     }
 }
 
@@ -180,10 +177,7 @@ fn is_trap(kinds: &Kinds, vertex: u32) -> bool {
                 .any(|line| discs_overlap(line, here, roadmap.radius()))
         })
     };
-    let mut next = roadmap
-        .lanes_from(vertex)
-        .iter()
-        .map(|lane| roadmap.lane(*lane).to);
+    let mut next = roadmap.next_vertices(vertex);
     next.any(|other| bars_all(other, vertex) && bars_all(vertex, other))
         && !rules.is_open_at(roadmap.point(vertex))
 }

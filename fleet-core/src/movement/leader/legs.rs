@@ -4,7 +4,7 @@ use alloc::vec::Vec;
 
 use super::booking::{Body, Move};
 use super::gait::{Direction, Timing};
-use super::layout::{Gate, Layout};
+use super::layout::{Bottleneck, Layout};
 use super::marks::cut;
 use super::obstacles::Obstacles;
 use super::sides::Sides;
@@ -20,6 +20,8 @@ pub(super) const INSTANT: f64 = 1e-4;
 /// The seconds that a way pays for each piece on which another robot must give up its place, or one of its moves.
 const FOR_A_PLACE: f64 = 4.0;
 const FOR_A_MOVE: f64 = 0.2;
+/// A fleet with more robots gets long steps.
+const LARGE_FLEET: usize = 100;
 
 /// How a robot gets from one point to the next.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -39,8 +41,8 @@ pub(super) struct Terrain<'a> {
     pub(super) timetable: &'a Timetable,
     pub(super) seeker: &'a Seeker,
     pub(super) body: Body,
-    /// The seconds that it must expect to queue at each gate. Infinite for one that it must not enter.
-    pub(super) tolls: &'a SortedMap<Gate, f64>,
+    /// The seconds that it must expect to queue at each bottleneck. Infinite for one that it must not enter.
+    pub(super) tolls: &'a SortedMap<Bottleneck, f64>,
     pub(super) now: f64,
 }
 
@@ -68,13 +70,14 @@ impl Terrain<'_> {
                 .all(|piece| !self.obstacles.bar_line(self.capsule(piece)))
     }
 
-    /// What the robot pays for the gates that `leg` leads into.
+    /// What the robot pays for the bottlenecks that `leg` leads into.
     pub(super) fn toll(&self, leg: Leg, [from, to]: [Position; 2]) -> f64 {
         if self.tolls.is_empty() {
             return 0.0;
         }
-        let [left, entered] = [from, to].map(|end| end.vertex.map(|vertex| self.layout[vertex].gate));
-        let passage = entered.filter(|gate| entered != left && matches!(gate, Gate::Passage(_)));
+        let [left, entered] = [from, to].map(|end| end.vertex.map(|vertex| self.layout[vertex].bottleneck));
+        let passage =
+            entered.filter(|bottleneck| entered != left && matches!(bottleneck, Bottleneck::Passage(_)));
         let zones = match leg {
             Leg::Lane(lane) => self.layout.zones(Floor::Lane(lane)),
             _ => &self.kinds.zones.on([[from.point, to.point]].into_iter()),
@@ -82,10 +85,10 @@ impl Terrain<'_> {
         let zones = zones
             .iter()
             .filter(|(_, begins)| !begins)
-            .map(|(zone, _)| Gate::Zone(*zone));
+            .map(|(zone, _)| Bottleneck::Zone(*zone));
         zones
             .chain(passage)
-            .filter_map(|gate| self.tolls.get(&gate))
+            .filter_map(|bottleneck| self.tolls.get(&bottleneck))
             .sum()
     }
 
@@ -126,10 +129,15 @@ impl Terrain<'_> {
         }
     }
 
-    /// The number of steps in which a straight line is granted. Each is just longer than the robot, so that another can follow
-    /// with one step between.
+    /// The number of steps in which a straight line is granted.
+    ///
+    /// Floor is taken and freed in whole steps, so short ones let robots follow and cross more closely. A step is just longer than
+    /// the robot's radius, so that two make room for another robot. But each step costs a report and room in the table, so steps
+    /// are twice as long in a large fleet, and for a body that gets a whole line at once.
     fn count(&self, [from, to]: Line) -> u32 {
-        let metres = (2.01 * self.body.radius).max(self.kinds.rules.usual_lane / 2.0);
+        let step = (1.005 * self.body.radius).max(self.kinds.rules.usual_lane / 4.0);
+        let is_long = self.body.gait.stops_at_ends || self.seeker.yields.len() > LARGE_FLEET;
+        let metres = if is_long { 2.0 * step } else { step };
         ((from.distance(to) / metres) as u32).max(1)
     }
 

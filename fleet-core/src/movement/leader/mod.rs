@@ -1,12 +1,12 @@
 //! A witness's part in traffic control: while it leads, it plans, grants and stores.
 
 mod booking;
+mod bottlenecks;
 mod dispatcher;
 mod distances;
 mod entry;
 mod exits;
 mod gait;
-mod gates;
 mod grants;
 mod intruders;
 mod jams;

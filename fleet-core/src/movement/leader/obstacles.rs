@@ -84,33 +84,33 @@ impl Obstacles {
 
     /// The nearest vertices from which `body` can drive straight to `goal`. Such a line may have to lead `around_robots`.
     pub(super) fn entrances(&self, goal: Point, body: &Body, around_robots: bool, kinds: &Kinds) -> Vec<u32> {
-        let is_clear = |anchor: &u32| {
-            let line = [kinds.rules.roadmap.point(*anchor), goal];
-            self.is_clear(line, goal, body.radius, around_robots)
-        };
-        kinds
-            .anchors(body.kind, goal)
-            .filter(is_clear)
-            .take(ANCHORS)
+        self.anchors(goal, move |vertex| [vertex, goal], (body, around_robots), kinds)
             .collect()
     }
 
     /// The nearest vertices to which `body` can drive straight from `start`.
     pub(super) fn exits(&self, start: Point, body: &Body, kinds: &Kinds) -> impl Iterator<Item = u32> {
-        let is_clear = move |anchor: &u32| {
-            let line = [start, kinds.rules.roadmap.point(*anchor)];
-            self.is_clear(line, start, body.radius, true)
-        };
-        kinds.anchors(body.kind, start).filter(is_clear).take(ANCHORS)
+        self.anchors(start, move |vertex| [start, vertex], (body, true), kinds)
     }
 
-    /// A fixed robot at the `place` itself is in the way of every line. It does not count, since others queue for that place.
-    fn is_clear(&self, line: Line, place: Point, radius: f64, around_robots: bool) -> bool {
-        let is_in_the_way =
-            |(base, _): &(Base, f64)| base.touches(line, radius) && !base.touches([place; 2], radius);
-        line[0] != line[1]
-            && !self.bar_line(Capsule { line, radius })
-            && !(around_robots && self.fixed.iter().any(is_in_the_way))
+    /// The nearest vertices whose `line` to or from `place` is clear.
+    fn anchors(
+        &self,
+        place: Point,
+        line: impl Fn(Point) -> Line,
+        (body, around_robots): (&Body, bool),
+        kinds: &Kinds,
+    ) -> impl Iterator<Item = u32> {
+        let is_clear = move |anchor: &u32| {
+            let (line, radius) = (line(kinds.rules.roadmap.point(*anchor)), body.radius);
+            // A fixed robot at the place itself is in the way of every line. It does not count, since others queue for the place.
+            let is_in_the_way =
+                |(base, _): &(Base, f64)| base.touches(line, radius) && !base.touches([place; 2], radius);
+            line[0] != line[1]
+                && !self.bar_line(Capsule { line, radius })
+                && !(around_robots && self.fixed.iter().any(is_in_the_way))
+        };
+        kinds.anchors(body.kind, place).filter(is_clear).take(ANCHORS)
     }
 
     pub(super) fn bar(&self, planned: &Move, kind: u8, kinds: &Kinds) -> bool {

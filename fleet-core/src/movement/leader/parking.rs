@@ -1,18 +1,18 @@
 //! Where idle robots go.
 
-use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 use core::time::Duration;
 
 use ordered_float::OrderedFloat;
 
-use super::layout::Gate;
+use super::layout::Bottleneck;
 use super::robots::Robots;
 use super::router::Router;
 use super::trip::{Errand, State, Trip};
 use crate::movement::message::Intent;
 use crate::movement::roadmap::Floor;
 use crate::movement::table::Position;
+use crate::movement::ways::lanes_to_nearest;
 use crate::sorted::{Sort, SortedSet};
 use crate::time::Time;
 
@@ -44,14 +44,14 @@ pub(super) fn send_idle_robots(router: &mut Router, robots: &Robots, now: Time) 
         .trips
         .iter()
         .filter_map(Trip::stop)
-        .filter_map(|stop| Some(layout[stop.vertex?].gate))
+        .filter_map(|stop| Some(layout[stop.vertex?].bottleneck))
         .collect();
     taken.extend(
         kinds
             .rules
             .parking
             .iter()
-            .filter(|vertex| wanted.contains(&layout[**vertex].gate)),
+            .filter(|vertex| wanted.contains(&layout[**vertex].bottleneck)),
     );
     let (tips, mut hubs) = (
         router
@@ -63,7 +63,7 @@ pub(super) fn send_idle_robots(router: &mut Router, robots: &Robots, now: Time) 
     let crowded: Vec<u32> = tips
         .filter(|tip| kinds.zones.contain(*tip) && !hubs.insert(kinds.zones.hub(*tip)))
         .collect();
-    let awaited = router.gates().lacking_room();
+    let awaited = router.bottlenecks().lacking_room();
     let must_be_free = |vertex: &u32| {
         let roadmap = &kinds.rules.roadmap;
         let metres = |other: &u32| roadmap.point(*other).distance(roadmap.point(*vertex));
@@ -73,7 +73,7 @@ pub(super) fn send_idle_robots(router: &mut Router, robots: &Robots, now: Time) 
             || layout
                 .zones(Floor::Vertex(*vertex))
                 .iter()
-                .any(|(zone, _)| awaited.contains(&Gate::Zone(*zone)))
+                .any(|(zone, _)| awaited.contains(&Bottleneck::Zone(*zone)))
     };
     for slot in 0..router.trips.len() {
         let (trip, is_at_rest) = (&mut router.trips[slot], router.timetable[slot].moves.len() == 1);
@@ -137,19 +137,10 @@ fn choose(
     if nearest.is_some() || !is_station(&here) || router.work >= WORK {
         return nearest;
     }
-    let (mut seen, mut queue) = (SortedSet::from([here]), VecDeque::from([here]));
-    while let Some(vertex) = queue.pop_front() {
-        if !is_station(&vertex) && !taken.contains(&vertex) {
-            return Some(vertex);
-        }
-        let next = roadmap
-            .lanes_from(vertex)
-            .iter()
-            .filter(|lane| !router.obstacles.bar_lane(**lane, kind, &kinds))
-            .map(|lane| roadmap.lane(*lane).to);
-        queue.extend(next.filter(|next| has_room(next) && seen.insert(*next)));
-    }
-    None
+    let is_open = |lane| !router.obstacles.bar_lane(lane, kind, &kinds) && has_room(&roadmap.lane(lane).to);
+    let is_free = |vertex| !is_station(&vertex) && !taken.contains(&vertex);
+    let lanes = lanes_to_nearest(roadmap, here, is_open, is_free)?;
+    Some(roadmap.lane(*lanes.last()?).to)
 }
 
 /// Of these `places`, the one to which the robot has the shortest way. On a large map, the work may end the comparison early.

@@ -1,14 +1,13 @@
-//! How long robots must expect to wait at each gate, and what that and the barred lanes add to the ways to a stop.
+//! How long robots must expect to wait at each bottleneck, and what that and the barred lanes add to the ways to a stop.
 
-use alloc::collections::BinaryHeap;
 use alloc::sync::Arc;
 use alloc::vec;
 use alloc::vec::Vec;
-use core::cmp::Reverse;
 use core::hash::{Hash, Hasher};
 use core::time::Duration;
 
-use super::layout::{Gate, Layout};
+use super::layout::{Bottleneck, Layout};
+use crate::graph::{BestFirst, rank_u64};
 use crate::ids::RobotId;
 use crate::movement::division::Division;
 use crate::movement::roadmap::{Floor, Lane, Roadmap};
@@ -24,19 +23,19 @@ const MEMORY: f64 = 60.0;
 /// Seconds of waiting.
 #[derive(Clone, Default, Debug)]
 pub(super) struct Waits {
-    /// How long each robot has stood before its next gate.
-    robots: SortedMap<RobotId, (Gate, f64)>,
-    /// At each gate: now, and in the recent mean.
-    gates: SortedMap<Gate, [f64; 2]>,
+    /// How long each robot has stood before its next bottleneck.
+    robots: SortedMap<RobotId, (Bottleneck, f64)>,
+    /// At each bottleneck: now, and in the recent mean.
+    bottlenecks: SortedMap<Bottleneck, [f64; 2]>,
 }
 
-/// What a survey has found of the gates.
+/// What a survey has found of the bottlenecks.
 #[derive(Clone, Debug)]
 pub(crate) struct Queues {
     layout: Arc<Layout>,
-    /// Seconds for the robots that work in a gate, and for those that pass it.
-    at_stops: SortedMap<Gate, u16>,
-    on_ways: SortedMap<Gate, u16>,
+    /// Seconds for the robots that work in a bottleneck, and for those that pass it.
+    at_stops: SortedMap<Bottleneck, u16>,
+    on_ways: SortedMap<Bottleneck, u16>,
     /// The centimetres that robots drive in a second, in the mean.
     speed: u32,
 }
@@ -48,33 +47,34 @@ pub(crate) type Added = [u16; 2];
 type Found = (u64, u16);
 
 impl Waits {
-    /// Takes the robots, each with the gate `ahead` of it, and whether it stands. This time has `passed` since the last call.
+    /// Takes the robots, each with the bottleneck `ahead` of it, and whether it stands. This time has `passed` since the last call.
     ///
     /// A newcomer must expect to wait as long as the robot that has waited longest (Ibrahim and Whitt 2009, "Real-time delay
     /// estimation based on delay history").
     pub(super) fn note(
         &mut self,
-        ahead: impl Iterator<Item = (RobotId, Option<Gate>, bool)>,
+        ahead: impl Iterator<Item = (RobotId, Option<Bottleneck>, bool)>,
         passed: Duration,
     ) {
         let before = core::mem::take(&mut self.robots);
-        self.gates.values_mut().for_each(|[now, _]| *now = 0.0);
-        for (robot, gate, stands) in ahead {
+        self.bottlenecks.values_mut().for_each(|[now, _]| *now = 0.0);
+        for (robot, bottleneck, stands) in ahead {
             let known = before.get(&robot).copied();
             // A robot in a crowd can lose its way for moments.
-            let Some(gate) = gate.or(known.filter(|_| stands).map(|(gate, _)| gate)) else {
+            let kept = if stands { known } else { None };
+            let Some(bottleneck) = bottleneck.or(kept.map(|(bottleneck, _)| bottleneck)) else {
                 continue;
             };
             let more = if stands { passed.as_secs_f64() } else { 0.0 };
             let waited = known
-                .filter(|(its, _)| *its == gate)
+                .filter(|(its, _)| *its == bottleneck)
                 .map_or(0.0, |(_, waited)| waited + more);
-            self.robots.insert(robot, (gate, waited));
-            let [now, _] = self.gates.entry(gate).or_default();
+            self.robots.insert(robot, (bottleneck, waited));
+            let [now, _] = self.bottlenecks.entry(bottleneck).or_default();
             *now = now.max(waited).min(LONGEST);
         }
         let share = (passed.as_secs_f64() / MEMORY).min(1.0);
-        self.gates.retain(|_, [now, mean]| {
+        self.bottlenecks.retain(|_, [now, mean]| {
             *mean += share * (*now - *mean);
             now.max(*mean) > 0.1
         });
@@ -82,22 +82,22 @@ impl Waits {
 
     /// For robots of this `speed`. A way is planned minutes ahead, so only the mean counts for it.
     pub(super) fn queues(&self, layout: Arc<Layout>, speed: f64) -> Queues {
-        let in_steps = |(gate, seconds): (Gate, f64)| {
-            (seconds >= STEP).then(|| (gate, (libm::floor(seconds / STEP) * STEP) as u16))
+        let in_steps = |(bottleneck, seconds): (Bottleneck, f64)| {
+            (seconds >= STEP).then(|| (bottleneck, (libm::floor(seconds / STEP) * STEP) as u16))
         };
         let passed = self
-            .gates
+            .bottlenecks
             .iter()
-            .filter(|(gate, _)| !matches!(gate, Gate::Stop(_)));
+            .filter(|(bottleneck, _)| !matches!(bottleneck, Bottleneck::Stop(_)));
         let at_stops = self
-            .gates
+            .bottlenecks
             .iter()
-            .map(|(gate, [now, mean])| (*gate, now.max(*mean)));
+            .map(|(bottleneck, [now, mean])| (*bottleneck, now.max(*mean)));
         Queues {
             layout,
             at_stops: at_stops.filter_map(in_steps).collect(),
             on_ways: passed
-                .map(|(gate, [_, mean])| (*gate, *mean))
+                .map(|(bottleneck, [_, mean])| (*bottleneck, *mean))
                 .filter_map(in_steps)
                 .collect(),
             speed: (speed * 100.0) as u32,
@@ -121,7 +121,10 @@ impl Queues {
 
     /// The seconds of waiting to work at `vertex`.
     pub(crate) fn at(&self, vertex: u32) -> u16 {
-        self.at_stops.get(&self.layout[vertex].gate).copied().unwrap_or(0)
+        self.at_stops
+            .get(&self.layout[vertex].bottleneck)
+            .copied()
+            .unwrap_or(0)
     }
 
     /// A detour and a wait together, as metres.
@@ -135,7 +138,7 @@ impl Queues {
         ways.into_iter().map(|way| Some(way?.0)).collect()
     }
 
-    /// For each vertex, what the barred lanes and the gates add to its `shortest` way to `goal`, but for the wait there. Nothing
+    /// For each vertex, what the barred lanes and the bottlenecks add to its `shortest` way to `goal`, but for the wait there. Nothing
     /// is added where there is no way. It takes one search.
     pub(crate) fn added_to(&self, goal: u32, division: &Division, shortest: &[Option<u64>]) -> Vec<Added> {
         let wait = |number, lane: &Lane| (!division.bars(number)).then(|| self.on_lane(lane, goal));
@@ -152,17 +155,26 @@ impl Queues {
         u64::from(seconds) * u64::from(self.speed)
     }
 
-    /// The seconds at the gates that `lane` leads into, but for that of the `goal`.
+    /// The seconds at the bottlenecks that `lane` leads into, but for that of the `goal`.
     fn on_lane(&self, lane: &Lane, goal: u32) -> u16 {
-        let gates = |vertex: u32| {
+        let bottlenecks = |vertex: u32| {
             let zones = self.layout.zones(Floor::Vertex(vertex)).iter();
             zones
-                .map(|(zone, _)| Gate::Zone(*zone))
-                .chain([self.layout[vertex].gate])
+                .map(|(zone, _)| Bottleneck::Zone(*zone))
+                .chain([self.layout[vertex].bottleneck])
         };
-        let is_new = |gate: &Gate| *gate != self.layout[goal].gate && gates(lane.from).all(|it| it != *gate);
-        let waits = gates(lane.to).filter_map(|gate| self.on_ways.get(&gate).filter(|_| is_new(&gate)));
-        waits.fold(0, |sum, seconds| sum.saturating_add(*seconds))
+        let is_new = |bottleneck: &Bottleneck| {
+            *bottleneck != self.layout[goal].bottleneck && bottlenecks(lane.from).all(|it| it != *bottleneck)
+        };
+        let mut sum = 0_u16;
+        for bottleneck in bottlenecks(lane.to) {
+            if let Some(seconds) = self.on_ways.get(&bottleneck)
+                && is_new(&bottleneck)
+            {
+                sum = sum.saturating_add(*seconds);
+            }
+        }
+        sum
     }
 
     /// For each vertex, its quickest way to `goal`. A lane without a `wait` is barred.
@@ -173,25 +185,23 @@ impl Queues {
         wait: &dyn Fn(u32, &Lane) -> Option<u16>,
     ) -> Vec<Option<Found>> {
         let mut ways = vec![None; roadmap.vertex_count()];
-        let mut best = vec![u64::MAX; roadmap.vertex_count()];
-        let mut open = BinaryHeap::from([Reverse((0, goal, 0_u16))]);
-        while let Some(Reverse((cost, vertex, waits))) = open.pop() {
-            if ways[vertex as usize].is_some() {
-                continue;
-            }
-            let length = cost - self.centimetres(waits);
-            ways[vertex as usize] = Some((length, waits));
+        let (mut costs, mut waits) = (vec![u64::MAX; ways.len()], vec![0_u16; ways.len()]);
+        let mut search = BestFirst::new(&mut costs, rank_u64);
+        search.reach(goal, 0);
+        while let Some((vertex, cost, _)) = search.pop() {
+            let waited = waits[vertex as usize];
+            let length = cost - self.centimetres(waited);
+            ways[vertex as usize] = Some((length, waited));
             for &number in roadmap.lanes_to(vertex) {
                 let lane = roadmap.lane(number);
-                let is_new = ways[lane.from as usize].is_none();
-                let Some(wait) = is_new.then(|| wait(number, &lane)).flatten() else {
-                    continue;
-                };
-                let waits = waits.saturating_add(wait);
-                let cost = length + (lane.length * 100.0 + 0.5) as u64 + self.centimetres(waits);
-                if cost < best[lane.from as usize] {
-                    best[lane.from as usize] = cost;
-                    open.push(Reverse((cost, lane.from, waits)));
+                if ways[lane.from as usize].is_none()
+                    && let Some(wait) = wait(number, &lane)
+                {
+                    let waited = waited.saturating_add(wait);
+                    let cost = length + (lane.length * 100.0 + 0.5) as u64 + self.centimetres(waited);
+                    if search.reach(lane.from, cost) {
+                        waits[lane.from as usize] = waited;
+                    }
                 }
             }
         }

@@ -7,9 +7,9 @@ use alloc::vec::Vec;
 use core::time::Duration;
 
 use super::booking::{Action, Booking};
+use super::bottlenecks::{Bottlenecks, Groups, queue};
 use super::distances::{Distances, Field};
-use super::gates::{Gates, Groups, queue};
-use super::layout::{Gate, Layout};
+use super::layout::{Bottleneck, Layout};
 use super::legs::{INSTANT, Terrain};
 use super::obstacles::Obstacles;
 use super::sides::Sides;
@@ -35,7 +35,7 @@ pub(super) const LEG: Duration = Duration::from_nanos(2300);
 const PER_LEG: usize = 16;
 /// A roadmap with more vertices does not fit into the processor's cache, so each of them takes twice as long.
 const CACHED: usize = 8192;
-/// A robot with more seconds to its gate first comes nearer. Its arrival is too uncertain to keep the gate free for it.
+/// A robot with more seconds to its bottleneck first comes nearer. Its arrival is too uncertain to keep the bottleneck free for it.
 const NEAR: f64 = 25.0;
 
 /// Why a robot has got no way.
@@ -79,8 +79,8 @@ impl Router {
         }
     }
 
-    pub(super) fn gates(&self) -> Gates<'_> {
-        Gates {
+    pub(super) fn bottlenecks(&self) -> Bottlenecks<'_> {
+        Bottlenecks {
             layout: &self.layout,
             zones: &self.kinds.zones,
             timetable: &self.timetable,
@@ -139,10 +139,10 @@ impl Router {
             .filter(|_| others.any(|(_, it)| it.body.is_fixed || it.plans(Action::Work)))
     }
 
-    /// Whether the robot would gain by its turn at `gate`.
-    fn can_use(&self, slot: usize, gate: Gate) -> bool {
+    /// Whether the robot would gain by its turn at `bottleneck`.
+    fn can_use(&self, slot: usize, bottleneck: Bottleneck) -> bool {
         self.taken_stop(slot)
-            .is_none_or(|vertex| self.layout[vertex].gate != gate)
+            .is_none_or(|vertex| self.layout[vertex].bottleneck != bottleneck)
     }
 
     /// Estimates all times anew. Returns the robots that wait in a circle.
@@ -201,14 +201,15 @@ impl Router {
     /// Lets the robots stay longer that work at other stops of this one's passage, and returns them. To wait for half of its
     /// work costs them less than it gains by working at the same time.
     fn keep_neighbours(&mut self, slot: usize) -> Vec<usize> {
-        let (own, gate) = (&self.trips[slot], |trip: &Trip| {
-            Some(self.layout[trip.stop()?.vertex?].gate)
+        let (own, bottleneck) = (&self.trips[slot], |trip: &Trip| {
+            Some(self.layout[trip.stop()?.vertex?].bottleneck)
         });
         let Some(seconds) = own.errand.and_then(|errand| errand.work?.seconds) else {
             return Vec::new();
         };
-        let is_neighbour =
-            |other: &usize| gate(&self.trips[*other]) == gate(own) && self.trips[*other].stop() != own.stop();
+        let is_neighbour = |other: &usize| {
+            bottleneck(&self.trips[*other]) == bottleneck(own) && self.trips[*other].stop() != own.stop()
+        };
         let neighbours: Vec<usize> = (0..self.trips.len()).filter(is_neighbour).collect();
         neighbours
             .iter()
@@ -217,7 +218,7 @@ impl Router {
     }
 
     fn has_right_of_way(&self, slot: usize, other: usize) -> bool {
-        self.gates()
+        self.bottlenecks()
             .may_take_turn((slot, self.now), (other, self.timetable[other].arrival()))
     }
 
@@ -244,7 +245,7 @@ impl Router {
             return None;
         }
         let slot = seeker.slot;
-        let mut tolls = self.gates().tolls(slot, may_queue);
+        let mut tolls = self.bottlenecks().tolls(slot, may_queue);
         let (field, onward) = match aim {
             Aim::Errand(errand) => {
                 let is_wide = errand
@@ -259,7 +260,7 @@ impl Router {
             }
             Aim::Wait(vertex) => {
                 if let State::Queued(visit, _) = self.trips[slot].state {
-                    tolls.insert(visit.gate, f64::INFINITY);
+                    tolls.insert(visit.bottleneck, f64::INFINITY);
                 }
                 (
                     Some(self.field(slot, Position::of(vertex, &self.kinds.rules.roadmap), false)),
@@ -345,7 +346,7 @@ impl Router {
             && self
                 .visits(slot, &way)
                 .iter()
-                .all(|visit| self.gates().is_free(slot, visit))
+                .all(|visit| self.bottlenecks().is_free(slot, visit))
         {
             // Without success the robot keeps its way.
             let _ = self.book_with_helpers(&seeker, aim, way);
@@ -353,7 +354,7 @@ impl Router {
     }
 
     fn visits(&self, slot: usize, way: &Way) -> Vec<Visit> {
-        self.gates().on_way(slot, &way.moves, self.ready(slot))
+        self.bottlenecks().on_way(slot, &way.moves, self.ready(slot))
     }
 
     fn attempt(&mut self, seeker: &Seeker, another: Option<Aim>) -> Result<(), Failure> {
@@ -361,7 +362,7 @@ impl Router {
         let own = self.trips[slot].errand.map_or(Aim::Aside, Aim::Errand);
         let (mut aim, mut refusals) = (another.unwrap_or(own), 0);
         let result = loop {
-            // The way to a place before one gate can lead through another.
+            // The way to a place before one bottleneck can lead through another.
             let may_queue = another.is_none() && aim != Aim::Aside && refusals < 3;
             let Some(way) = self.find(seeker, aim, may_queue, f64::INFINITY) else {
                 break Err(Failure::NoWay);
@@ -378,21 +379,23 @@ impl Router {
         result
     }
 
-    /// Returns whether the gate admits the robot. If not, that is in its queue.
+    /// Returns whether the bottleneck admits the robot. If not, that is in its queue.
     fn ask(&mut self, slot: usize, visit: Visit) -> bool {
-        if self.trips[slot].admitted.contains(&visit.gate) && self.gates().has_missed_turn(slot, &visit) {
+        if self.trips[slot].admitted.contains(&visit.bottleneck)
+            && self.bottlenecks().has_missed_turn(slot, &visit)
+        {
             self.trips[slot].queue(visit);
             return false;
         }
         // A robot counts in a zone from its booking on.
-        let is_early = matches!(visit.gate, Gate::Zone(_)) && visit.span[0] > self.now + NEAR;
-        if self.gates().is_free(slot, &visit)
-            && (!is_early || self.trips[slot].admitted.contains(&visit.gate))
+        let is_early = matches!(visit.bottleneck, Bottleneck::Zone(_)) && visit.span[0] > self.now + NEAR;
+        if self.bottlenecks().is_free(slot, &visit)
+            && (!is_early || self.trips[slot].admitted.contains(&visit.bottleneck))
         {
             return true;
         }
         let state = self.trips[slot].queue(visit);
-        let is_next = self.next_at(visit.gate) == Some(slot);
+        let is_next = self.next_at(visit.bottleneck) == Some(slot);
         if is_next {
             self.admit(slot);
             self.trips[slot].state = state;
@@ -400,11 +403,11 @@ impl Router {
         is_next
     }
 
-    /// The robot that `gate` admits now, if any.
-    pub(super) fn next_at(&mut self, gate: Gate) -> Option<usize> {
-        let waiting: Vec<_> = queue(gate, &self.trips).collect();
+    /// The robot that `bottleneck` admits now, if any.
+    pub(super) fn next_at(&mut self, bottleneck: Bottleneck) -> Option<usize> {
+        let waiting: Vec<_> = queue(bottleneck, &self.trips).collect();
         let arrival = |(slot, visit, _): (usize, Visit, f64)| {
-            if !self.can_use(slot, gate) {
+            if !self.can_use(slot, bottleneck) {
                 return None;
             }
 
@@ -422,18 +425,18 @@ impl Router {
             (seconds <= NEAR || !comes_nearer || trip.is_urgent()).then(|| self.ready(slot) + seconds)
         };
         let arrivals: Vec<_> = waiting.into_iter().map(arrival).collect();
-        self.gates().next(gate, &arrivals)
+        self.bottlenecks().next(bottleneck, &arrivals)
     }
 
-    /// The robot leaves its queue, and may book a way through the gate.
+    /// The robot leaves its queue, and may book a way through the bottleneck.
     pub(super) fn admit(&mut self, slot: usize) {
         if let State::Queued(visit, since) =
             core::mem::replace(&mut self.trips[slot].state, State::Unrouted(0))
         {
-            let overtakes = queue(visit.gate, &self.trips)
-                .any(|(other, _, age)| age < since && self.can_use(other, visit.gate));
-            self.groups.note(visit.gate, &self.trips[slot], overtakes);
-            self.trips[slot].admitted.push(visit.gate);
+            let overtakes = queue(visit.bottleneck, &self.trips)
+                .any(|(other, _, age)| age < since && self.can_use(other, visit.bottleneck));
+            self.groups.note(visit.bottleneck, &self.trips[slot], overtakes);
+            self.trips[slot].admitted.push(visit.bottleneck);
         }
     }
 
@@ -485,11 +488,16 @@ impl Router {
             self.shorten(*other);
             self.trips[*other].displaced += 1;
         }
-        let gates: Vec<Gate> = self.visits(slot, &way).iter().map(|visit| visit.gate).collect();
+        let bottlenecks: Vec<Bottleneck> = self
+            .visits(slot, &way)
+            .iter()
+            .map(|visit| visit.bottleneck)
+            .collect();
         self.timetable.book(slot, way.moves, way.moves_on);
         let trip = &mut self.trips[slot];
-        trip.admitted.retain(|gate| !gates.contains(gate));
-        trip.admitted.extend(gates);
+        trip.admitted
+            .retain(|bottleneck| !bottlenecks.contains(bottleneck));
+        trip.admitted.extend(bottlenecks);
         match aim {
             Aim::Errand(_) => {
                 (trip.state, trip.queued_since) = (State::Travelling(self.timetable[slot].arrival()), None)
@@ -547,8 +555,8 @@ impl Router {
                 self.delay(&[late, &[slot]].concat(), delay);
                 if let Some(way) = self.find(&seeker, aim, false, f64::INFINITY) {
                     let jumps_queue = |visit: &Visit| {
-                        !self.trips[slot].admitted.contains(&visit.gate)
-                            && queue(visit.gate, &self.trips).next().is_some()
+                        !self.trips[slot].admitted.contains(&visit.bottleneck)
+                            && queue(visit.bottleneck, &self.trips).next().is_some()
                     };
                     if may_give_up
                         && matches!(aim, Aim::Errand(_))

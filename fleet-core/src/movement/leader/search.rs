@@ -41,7 +41,7 @@ pub(super) struct Arrival {
 #[derive(Clone, Copy)]
 struct Node {
     arrival: Arrival,
-    /// What the way costs beside its time: for motion and other robots, and at gates.
+    /// What the way costs beside its time: for motion and other robots, and at bottlenecks.
     price: f64,
     toll: f64,
     /// The node before, with the leg from there.

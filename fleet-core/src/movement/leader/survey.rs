@@ -36,7 +36,7 @@ pub(super) struct Surveyor {
     holders: usize,
     /// The robots that should have finished a step: its number, and since when.
     overdue: SortedMap<RobotId, (u32, Time)>,
-    /// The waits at the gates, and when they were measured.
+    /// The waits at the bottlenecks, and when they were measured.
     waits: (Waits, Time),
     /// The latest division, what it was made from, and how many there were.
     division: Option<Arc<Division>>,
@@ -173,7 +173,7 @@ impl Surveyor {
         let ahead = robots
             .iter()
             .filter(|(_, it)| it.goal.is_some())
-            .map(|(robot, _)| (**robot, dispatcher.gate_ahead(**robot), stands(*robot)));
+            .map(|(robot, _)| (**robot, dispatcher.bottleneck_ahead(**robot), stands(*robot)));
         let (waits, measured) = &mut self.waits;
         waits.note(ahead, scene.now.since(core::mem::replace(measured, scene.now)));
         let speed = robots.iter().map(|(_, it)| it.speed()).sum::<f64>() / robots.len().max(1) as f64;
@@ -190,8 +190,13 @@ impl Surveyor {
         let mut bar = |lane: u32, cause: &Blockage| {
             // The planner lets no robot into a zone that it might not get across.
             let planned = zones.planned.lane(lane);
-            let entrances = zones.planned.lanes_to(planned.to).iter();
-            for lane in entrances.filter(|_| planned.from == planned.to).chain([&lane]) {
+            let is_in_hub = planned.from == planned.to;
+            let entrances = if is_in_hub {
+                zones.planned.lanes_to(planned.to)
+            } else {
+                &[]
+            };
+            for lane in entrances.iter().chain([&lane]) {
                 barred.entry(*lane).or_insert_with(|| cause.clone());
             }
         };

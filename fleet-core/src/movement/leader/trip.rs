@@ -2,7 +2,7 @@
 
 use alloc::vec::Vec;
 
-use super::layout::Gate;
+use super::layout::Bottleneck;
 use crate::ids::RobotId;
 use crate::movement::table::Position;
 use crate::place::Point;
@@ -14,7 +14,7 @@ const SETBACKS: u32 = 4;
 /// So does one that comes back to the same point more often than this.
 const RETURNS: u32 = 2;
 /// The points that a trip remembers for that.
-const REMEMBERED: usize = 64;
+const REMEMBERED: usize = 128;
 
 /// Where a robot wants to be.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -34,11 +34,11 @@ pub(super) struct Work {
     pub(super) then: Option<Position>,
 }
 
-/// One robot's way through a gate.
+/// One robot's way through a bottleneck.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub(super) struct Visit {
-    pub(super) gate: Gate,
-    /// The vertex before the gate.
+    pub(super) bottleneck: Bottleneck,
+    /// The vertex before the bottleneck.
     pub(super) entrance: u32,
     /// If other robots can follow it closely: the vertex by which they must leave too, and the seconds between two.
     pub(super) convoy: Option<(u32, f64)>,
@@ -54,7 +54,7 @@ pub(super) enum State {
     Idle,
     /// It needs a way, and the planner has failed this often to find one.
     Unrouted(u32),
-    /// It waits for its turn at a gate, at which it could have been at this time.
+    /// It waits for its turn at a bottleneck, at which it could have been at this time.
     Queued(Visit, f64),
     /// The timetable has its way, by which it was to arrive at this time.
     Travelling(f64),
@@ -82,8 +82,8 @@ pub(super) struct Trip {
     pub(super) tip: Position,
     /// Whether it would drive what it is granted now.
     pub(super) can_drive: bool,
-    /// The gates that have admitted it on this errand, and how often it has lost its way to another robot.
-    pub(super) admitted: Vec<Gate>,
+    /// The bottlenecks that have admitted it on this errand, and how often it has lost its way to another robot.
+    pub(super) admitted: Vec<Bottleneck>,
     pub(super) displaced: u32,
     /// Since when it has queued without getting its way. A new errand does not cost it that age.
     pub(super) queued_since: Option<f64>,
@@ -125,7 +125,7 @@ impl Trip {
     /// It joins the queue for `visit`. Returns its state before.
     pub(super) fn queue(&mut self, visit: Visit) -> State {
         let since = *self.queued_since.get_or_insert(visit.span[0] - visit.waited);
-        self.admitted.retain(|gate| *gate != visit.gate);
+        self.admitted.retain(|bottleneck| *bottleneck != visit.bottleneck);
         core::mem::replace(&mut self.state, State::Queued(visit, since))
     }
 
@@ -162,9 +162,9 @@ impl Trip {
         }
     }
 
-    pub(super) const fn awaited_gate(&self) -> Option<Gate> {
+    pub(super) const fn awaited_bottleneck(&self) -> Option<Bottleneck> {
         match self.state {
-            State::Queued(visit, _) => Some(visit.gate),
+            State::Queued(visit, _) => Some(visit.bottleneck),
             _ => None,
         }
     }

@@ -4,7 +4,7 @@ use alloc::vec::Vec;
 
 use super::booking::{Action, Move};
 use super::distances::Field;
-use super::layout::{Footing, Gate};
+use super::layout::{Bottleneck, Footing};
 use super::legs::{INSTANT, Terrain};
 use super::search::{Arrival, Search, Target};
 use super::timetable::Yields;
@@ -17,7 +17,7 @@ const MOST_NEARBY: usize = 600;
 /// A robot drives these seconds to wait where others need not squeeze by, and this many times as long not to block them.
 const FOR_ROOM: f64 = 8.0;
 const BLOCKING: f64 = 8.0;
-/// Each second from its waiting place to its gate counts this many times.
+/// Each second from its waiting place to its bottleneck counts this many times.
 const NEARER: f64 = 2.0;
 /// It is tight within this many radii of a stop that is in use.
 const AROUND: f64 = 5.0;
@@ -167,12 +167,12 @@ impl Ways<'_> {
         let ending = |end: &Arrival| {
             let vertex = end.at.vertex.filter(|vertex| layout[*vertex].room >= own.room)?;
             let rest = onward.map_or(0.0, |field| field.at(vertex) / self.terrain.body.gait.speed);
-            (layout.is_clear_of(own.gate, vertex, roadmap) && end.time + self.leaving() <= end.until)
+            (layout.is_clear_of(own.bottleneck, vertex, roadmap) && end.time + self.leaving() <= end.until)
                 .then_some(rest)
         };
         // Nobody queues on the way out.
         let mut tolls = self.terrain.tolls.clone();
-        tolls.retain(|gate, _| matches!(gate, Gate::Zone(_)));
+        tolls.retain(|bottleneck, _| matches!(bottleneck, Bottleneck::Zone(_)));
         tolls.values_mut().for_each(|toll| *toll = f64::INFINITY);
         let terrain = Terrain {
             tolls: &tolls,
@@ -257,13 +257,13 @@ impl Ways<'_> {
         let (layout, roadmap) = (terrain.layout, &terrain.kinds.rules.roadmap);
         let mut footing = layout[vertex].footing;
         for stop in self.trips.iter().filter_map(Trip::stop) {
-            let gate = stop.vertex.map(|vertex| layout[vertex].gate);
+            let bottleneck = stop.vertex.map(|vertex| layout[vertex].bottleneck);
             let mut next = roadmap
                 .lanes_from(vertex)
                 .iter()
                 .map(|lane| roadmap.lane(*lane).to)
                 .chain([vertex]);
-            if next.any(|vertex| Some(layout[vertex].gate) == gate) {
+            if next.any(|vertex| Some(layout[vertex].bottleneck) == bottleneck) {
                 footing = footing.max(Footing::Blocking);
             } else if stop.point.distance(place.point) < AROUND * radius {
                 footing = footing.max(Footing::Tight);

@@ -4,8 +4,6 @@
 //! one. Where there is none, the robot is blocked in a dead end. Then the escort leads all robots out of that dead end,
 //! and lets no other in.
 
-use alloc::collections::VecDeque;
-use alloc::vec;
 use alloc::vec::Vec;
 
 use super::fields::Field;
@@ -14,7 +12,7 @@ use super::moves::{Aim, LONGEST, Mover};
 use super::scene::{PATIENCE, Scene};
 use super::settings::Spacing;
 use super::table::Table;
-use crate::sorted::SortedMap;
+use crate::graph::breadth_first;
 
 #[derive(Clone, Debug)]
 pub(super) struct Escort {
@@ -219,22 +217,8 @@ fn nearest(
     open: impl Fn(&Link) -> bool,
     wanted: impl Fn(u32) -> bool,
 ) -> Option<Vec<u32>> {
-    let (mut before, mut queue) = (SortedMap::from_iter([(start, NONE)]), VecDeque::from([start]));
-    while let Some(vertex) = queue.pop_front() {
-        if wanted(vertex) {
-            let mut way = vec![vertex];
-            while way[way.len() - 1] != start {
-                way.push(before[&way[way.len() - 1]]);
-            }
-            way.reverse();
-            return Some(way);
-        }
-        for link in links.of(vertex).iter().filter(|link| open(link)) {
-            before.entry(link.vertex).or_insert_with(|| {
-                queue.push_back(link.vertex);
-                vertex
-            });
-        }
-    }
-    None
+    let edges = |vertex| links.of(vertex).iter().map(|link| (link, link.vertex));
+    let way = breadth_first(start, edges, open, wanted)?;
+    let vertices = way.iter().rev().map(|link| link.vertex);
+    Some([start].into_iter().chain(vertices).collect())
 }

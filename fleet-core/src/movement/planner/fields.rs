@@ -1,6 +1,5 @@
 //! Each robot's distances to its goal, within a limit on memory and on the work of a step.
 
-use alloc::collections::VecDeque;
 use alloc::vec;
 use alloc::vec::Vec;
 
@@ -8,6 +7,7 @@ use super::bars::Bars;
 use super::distances::Distances;
 use super::graph::{Graph, Link, NONE};
 use super::moves::{Aim, Mover};
+use crate::graph::BreadthFirst;
 use crate::movement::Floor;
 use crate::sorted::SortedMap;
 
@@ -264,17 +264,15 @@ impl Fields {
         let next = |state: &u32| self.distances.next(graph, *state).map(|(next, _)| next);
         // An eighth leaves about four vertices on each side.
         let way = core::iter::successors(Some(start * headings), next).take(size / 8);
-        let mut open: VecDeque<u32> = way.map(|state| state / headings).collect();
-        let (mut strip, mut taken) = (
-            Vec::with_capacity(size.min(graph.vertices())),
-            vec![false; graph.vertices()],
-        );
-        while let Some(vertex) = open.pop_front().filter(|_| strip.len() < size) {
-            if !core::mem::replace(&mut taken[vertex as usize], true) {
-                strip.push(vertex);
-                open.extend(graph.out.of(vertex).iter().map(|link| link.vertex));
+        let mut search = BreadthFirst::new(way.map(|state| (state / headings, ())));
+        while search.reached().len() < size
+            && let Some((vertex, ())) = search.pop()
+        {
+            for link in graph.out.of(vertex) {
+                search.reach(link.vertex, ());
             }
         }
+        let mut strip = Vec::from_iter(search.reached().iter().take(size).map(|(vertex, ())| *vertex));
         strip.sort_unstable();
         strip
     }

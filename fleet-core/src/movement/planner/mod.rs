@@ -41,7 +41,7 @@ pub use self::settings::{PlannerSettings, Spacing};
 use self::table::Table;
 use self::windows::{Traveller, Windows};
 use crate::computation::{Slicer, at_once};
-use crate::invalid::{Invalid, Problem};
+use crate::invalid::{Invalid, Problem, refuse};
 use crate::movement::{Floor, Roadmap};
 use crate::random::Random;
 
@@ -233,7 +233,7 @@ impl Planner {
                 taken[robot.vertex as usize] = Some(own);
                 continue;
             };
-            return Err(Invalid::new(field("vertex"), Problem::Other(problem)));
+            return refuse(field("vertex"), problem);
         }
         Ok(())
     }

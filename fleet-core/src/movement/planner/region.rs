@@ -6,6 +6,7 @@ use alloc::vec::Vec;
 
 use super::graph::Graph;
 use super::mix::pair;
+use crate::graph::BreadthFirst;
 use crate::movement::{Floor, Roadmap};
 use crate::sorted::SortedMap;
 
@@ -62,22 +63,20 @@ impl Region {
         size: usize,
         mut is_open: impl FnMut(u32, u8, &dyn Fn(u32) -> bool) -> bool,
     ) -> Self {
-        let (mut numbers, mut queue) = (SortedMap::from_iter([(centre, 0)]), VecDeque::from([centre]));
+        let mut search = BreadthFirst::new([(centre, 0)]);
         let (mut is_whole, widest) = (true, &graph.mix.roadmaps[graph.mix.roadmaps.len() - 1]);
-        while let Some(vertex) = queue.pop_front() {
+        while let Some((vertex, _)) = search.pop() {
             // A lane that runs alongside belongs to the region, also if no lane leads to it from here.
             let links = graph.out.of(vertex).iter().chain(graph.into.of(vertex));
             for next in links.flat_map(|link| vertices_near(widest, link.lane)) {
-                if numbers.contains_key(&next) {
-                    continue;
-                }
-                is_whole &= numbers.len() < size.min(LARGEST);
+                let count = search.reached().len();
+                is_whole &= count < size.min(LARGEST) || search.has_reached(next);
                 if is_whole {
-                    numbers.insert(next, numbers.len() as u16);
-                    queue.push_back(next);
+                    search.reach(next, count as u16);
                 }
             }
         }
+        let numbers: SortedMap<u32, u16> = search.reached().iter().copied().collect();
         let (mut edges, mut out) = (Vec::new(), vec![Vec::new(); numbers.len()]);
         let (mut into, is_inside) = (out.clone(), |vertex| numbers.contains_key(&vertex));
         for (&vertex, &from) in &numbers {
@@ -143,14 +142,12 @@ impl Region {
 
     /// By vertex: the moves that bring a robot of this `kind` from there to `goal`, if it is alone.
     pub(super) fn moves_alone(&self, goal: u16, kind: u8) -> Vec<u16> {
-        let (mut moves, mut queue) = (vec![NEVER; self.len()], VecDeque::from([usize::from(goal)]));
-        moves[usize::from(goal)] = 0;
-        while let Some(vertex) = queue.pop_front() {
-            for from in self.edges_into(vertex, kind).map(|edge| usize::from(edge.from)) {
-                if moves[from] == NEVER {
-                    moves[from] = moves[vertex] + 1;
-                    queue.push_back(from);
-                }
+        let mut moves = vec![NEVER; self.len()];
+        let mut search = BreadthFirst::new([(goal.into(), 0)]);
+        while let Some((vertex, count)) = search.pop() {
+            moves[vertex as usize] = count;
+            for edge in self.edges_into(vertex as usize, kind) {
+                search.reach(edge.from.into(), count + 1);
             }
         }
         moves
@@ -185,10 +182,7 @@ impl Region {
 /// The vertices on which a robot keeps all others from `lane`.
 pub(super) fn vertices_near(roadmap: &Roadmap, lane: u32) -> impl Iterator<Item = u32> {
     let conflicts = roadmap.conflicts(Floor::Lane(lane)).iter();
-    let vertices = conflicts.map_while(|floor| match floor {
-        Floor::Vertex(vertex) => Some(*vertex),
-        Floor::Lane(_) => None,
-    });
+    let vertices = conflicts.map_while(|floor| floor.vertex());
     let lane = roadmap.lane(lane);
     vertices.chain([lane.from, lane.to])
 }

@@ -6,7 +6,7 @@ use super::lists::Lists;
 use super::sweep::{self, Line};
 use super::{Lane, RADII, Roadmap, VertexUse};
 use crate::computation::{Slicer, at_once};
-use crate::invalid::{Invalid, Problem, at_most, in_range};
+use crate::invalid::{Invalid, at_most, in_range, refuse};
 use crate::limits;
 use crate::place::{Place, Point};
 use crate::sorted::{SortedMap, SortedSet};
@@ -149,10 +149,7 @@ impl RoadmapBuilder {
         limits: &[Option<f64>],
     ) -> Result<(), Invalid> {
         if limits.len() != bends.len() + 1 {
-            return Err(Invalid::new(
-                "limits",
-                Problem::Other("must have an item for each line"),
-            ));
+            return refuse("limits", "must have an item for each line");
         }
         for limit in limits.iter().flatten() {
             in_range("limits", *limit, 1e-3, 1e3)?;
@@ -203,8 +200,10 @@ impl RoadmapBuilder {
     fn check(&self, from: u32, to: u32, length: f64) -> Result<(), Invalid> {
         for (field, vertex) in [("from", from), ("to", to)] {
             if vertex as usize >= self.points.len() {
-                let problem = Problem::Other("names a vertex that is not in `vertices` (numbered from 0)");
-                return Err(Invalid::new(field, problem));
+                return refuse(
+                    field,
+                    "names a vertex that is not in `vertices` (numbered from 0)",
+                );
             }
         }
         in_range("length", length, 0.0, limits::ROAD_LENGTH)?;

@@ -41,6 +41,13 @@ pub enum Floor {
 }
 
 impl Floor {
+    pub(super) const fn vertex(self) -> Option<u32> {
+        match self {
+            Floor::Vertex(vertex) => Some(vertex),
+            Floor::Lane(_) => None,
+        }
+    }
+
     pub(super) const fn lane(self) -> Option<u32> {
         match self {
             Floor::Lane(lane) => Some(lane),
@@ -369,6 +376,11 @@ impl Roadmap {
     /// If there is no such lane.
     pub fn lane(&self, lane: u32) -> Lane {
         self.graph.lanes[lane as usize]
+    }
+
+    /// The vertices that the lanes from `vertex` lead to.
+    pub(super) fn next_vertices(&self, vertex: u32) -> impl Iterator<Item = u32> {
+        self.lanes_from(vertex).iter().map(|lane| self.lane(*lane).to)
     }
 
     /// Returns the points that a lane passes between its ends. A straight lane has none.

@@ -1,6 +1,5 @@
 //! The core of a roadmap, and what hangs off it.
 
-use alloc::collections::VecDeque;
 use alloc::vec;
 use alloc::vec::Vec;
 use core::cmp::Reverse;
@@ -8,6 +7,7 @@ use core::cmp::Reverse;
 use super::Lane;
 use super::lists::Lists;
 use crate::computation::Slicer;
+use crate::graph::BreadthFirst;
 use crate::sorted::Sort;
 
 const NONE: u32 = u32::MAX;
@@ -54,22 +54,21 @@ pub(super) async fn roles(count: usize, lanes: &[Lane], slicer: &mut Slicer) -> 
     }
     let near = neighbours(&part, &all);
     slicer.count(count + near.total(), PASS).await;
-    core.iter()
-        .for_each(|&vertex| roles[vertex as usize] = Role::Core);
-    let mut open: VecDeque<_> = core.iter().map(|&vertex| (vertex, vertex)).collect();
-    while let Some((at, mouth)) = open.pop_front() {
+    // Each vertex carries the vertex of the core from which it was reached.
+    let mut search = BreadthFirst::new(core.iter().map(|&vertex| (vertex, vertex)));
+    while let Some((at, mouth)) = search.pop() {
+        roles[at as usize] = if at == mouth {
+            Role::Core
+        } else {
+            Role::DeadEnd(mouth)
+        };
         for &next in near.get(at as usize) {
-            if roles[next as usize] == Role::CutOff {
-                roles[next as usize] = Role::DeadEnd(mouth);
-                open.push_back((next, mouth));
-            }
+            search.reach(next, mouth);
         }
     }
-    let mut marks: Vec<_> = roles
-        .iter()
-        .map(|role| if matches!(role, Role::DeadEnd(_)) { NONE } else { 0 })
-        .collect();
-    let dead_ends = (0..count as u32).filter(|&vertex| flood(&near, vertex, &mut marks));
+    let is_in_dead_end = |vertex: u32| matches!(roles[vertex as usize], Role::DeadEnd(_));
+    let marks = flood(&near, 0..count as u32, is_in_dead_end);
+    let dead_ends = (0..count as u32).filter(|&vertex| marks[vertex as usize] == vertex);
     (roles, dead_ends.count())
 }
 
@@ -84,33 +83,25 @@ pub(super) async fn room_ahead(count: usize, lanes: &[Lane], slicer: &mut Slicer
         .filter(|part| sizes[*part as usize] > 0)
         .collect();
     parts.order_by_key(|part| Reverse(sizes[*part as usize]));
-    let (backwards, mut marks) = (
-        Lists::of(count, arcs.iter().map(|&(from, to)| (to, from))),
-        vec![NONE; count],
-    );
-    for part in parts {
-        flood(&backwards, part, &mut marks);
-    }
+    let backwards = Lists::of(count, arcs.iter().map(|&(from, to)| (to, from)));
+    let marks = flood(&backwards, parts.into_iter(), |_| true);
     slicer.count(count + arcs.len(), PASS).await;
     marks.into_iter().map(|part| sizes[part as usize]).collect()
 }
 
-/// Marks with `start` all that it leads to and that has no mark. Returns whether `start` had none.
-fn flood(next: &Lists<u32>, start: u32, marks: &mut [u32]) -> bool {
-    if marks[start as usize] != NONE {
-        return false;
-    }
-    marks[start as usize] = start;
-    let mut open = vec![start];
-    while let Some(at) = open.pop() {
-        for &to in next.get(at as usize) {
-            if marks[to as usize] == NONE {
-                marks[to as usize] = start;
-                open.push(to);
+/// Marks each vertex with the first of `starts` that leads to it over open vertices, or else with `NONE`.
+fn flood(next: &Lists<u32>, starts: impl Iterator<Item = u32>, is_open: impl Fn(u32) -> bool) -> Vec<u32> {
+    let (mut marks, mut search) = (vec![NONE; next.count()], BreadthFirst::new([]));
+    for start in starts.filter(|start| is_open(*start)) {
+        search.reach(start, ());
+        while let Some((at, ())) = search.pop() {
+            marks[at as usize] = start;
+            for &to in next.get(at as usize).iter().filter(|to| is_open(**to)) {
+                search.reach(to, ());
             }
         }
     }
-    true
+    marks
 }
 
 /// For each vertex, one that stands for all to which there is a way and a way back (Kosaraju).
@@ -133,10 +124,7 @@ pub(super) async fn strong_parts(count: usize, arcs: &[(u32, u32)], slicer: &mut
     }
     slicer.count(count + arcs.len(), PASS).await;
     let backwards = Lists::of(count, arcs.iter().map(|&(from, to)| (to, from)));
-    let mut part = vec![NONE; count];
-    for &vertex in finished.iter().rev() {
-        flood(&backwards, vertex, &mut part);
-    }
+    let part = flood(&backwards, finished.into_iter().rev(), |_| true);
     slicer.count(count + arcs.len(), PASS).await;
     part
 }

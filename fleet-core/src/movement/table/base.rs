@@ -145,11 +145,7 @@ impl Base {
             ..Base::default()
         };
         // Its own floor comes first, because that conflicts with nobody's. Only the anchor at the end is still kept clear.
-        let ends = self
-            .start
-            .into_iter()
-            .chain(self.steps.iter().map(|step| step.end));
-        let ends = ends.filter(|end| end.on_vertex(roadmap).is_some());
+        let ends = self.positions().filter(|end| end.on_vertex(roadmap).is_some());
         let mut ends = ends.chain(self.tip().filter(|tip| tip.vertex.is_some()));
         // The rest of a lane was free only for the size that it was granted to.
         let mut lanes = self
@@ -306,13 +302,15 @@ impl Base {
             .chain(lines)
     }
 
+    /// Its start, and the end of each step.
+    fn positions(&self) -> impl Iterator<Item = Position> {
+        let ends = self.steps.iter().map(|step| step.end);
+        self.start.into_iter().chain(ends)
+    }
+
     /// Each step with the point at which it begins.
     pub(in crate::movement) fn drives(&self) -> impl Iterator<Item = (Point, &Step)> {
-        let starts = self
-            .start
-            .into_iter()
-            .chain(self.steps.iter().map(|step| step.end));
-        starts.map(|start| start.point).zip(&self.steps)
+        self.positions().map(|start| start.point).zip(&self.steps)
     }
 
     pub(in crate::movement) fn lines(&self) -> impl Iterator<Item = Line> {

@@ -1,12 +1,11 @@
 //! Ways over large floors.
 
-use alloc::collections::BinaryHeap;
 use alloc::vec::Vec;
-use core::cmp::Reverse;
 use core::mem::size_of;
 
 use super::corners::{Corners, apart};
 use super::{Cell, GridMap};
+use crate::graph::{BestFirst, rank_u32};
 use crate::sorted::SortedMap;
 use crate::travel::CacheStats;
 use crate::travel::pairs::Pairs;
@@ -170,17 +169,12 @@ impl FarWays {
     /// Dijkstra 1959, from a place over the corners around it.
     fn search(&mut self, place: Cell, field: &mut [u32]) {
         self.look_around(place);
-        let mut open = BinaryHeap::new();
+        let mut search = BestFirst::new(field, rank_u32);
         for corner in &self.places[&place] {
-            let hops = apart(place, self.corners.spots()[*corner as usize]);
-            field[*corner as usize] = hops;
-            open.push(Reverse((hops, *corner)));
+            search.reach(*corner, apart(place, self.corners.spots()[*corner as usize]));
         }
         let mut found = Vec::new();
-        while let Some(Reverse((hops, corner))) = open.pop() {
-            if hops > field[corner as usize] {
-                continue;
-            }
+        while let Some((corner, hops, _)) = search.pop() {
             let spot = self.corners.spots()[corner as usize];
             let (first, count) = *self.links[corner as usize].get_or_insert_with(|| {
                 self.corners.around(spot, &mut found);
@@ -188,11 +182,7 @@ impl FarWays {
                 ((self.around.len() - found.len()) as u32, found.len() as u32)
             });
             for next in &self.around[first as usize..(first + count) as usize] {
-                let hops = hops + apart(spot, self.corners.spots()[*next as usize]);
-                if hops < field[*next as usize] {
-                    field[*next as usize] = hops;
-                    open.push(Reverse((hops, *next)));
-                }
+                search.reach(*next, hops + apart(spot, self.corners.spots()[*next as usize]));
             }
         }
     }

@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 use ordered_float::OrderedFloat;
 
 use super::super::booking::{Action, Move};
-use super::super::layout::Gate;
+use super::super::layout::Bottleneck;
 use super::super::router::Router;
 use super::super::trip::State;
 use crate::movement::table::Step;
@@ -82,8 +82,8 @@ fn overfills_a_zone(ways: &SortedMap<usize, Vec<Move>>, router: &Router) -> bool
         .filter(|(_, zone)| zone.is_shared());
     shared.any(|(number, zone)| {
         let mut users: Vec<usize> = router
-            .gates()
-            .visitors(Gate::Zone(number))
+            .bottlenecks()
+            .visitors(Bottleneck::Zone(number))
             .into_iter()
             .map(|(slot, _)| slot)
             .collect();
