@@ -12,7 +12,7 @@ use serde::de::DeserializeOwned;
 use crate::config::Config;
 use crate::features::Features;
 use crate::ids::{NodeId, scramble_bytes};
-use crate::invalid::{Invalid, Problem, at_most};
+use crate::invalid::{Invalid, at_most, refuse};
 use crate::message::Setting;
 use crate::sorted::SortedSet;
 
@@ -388,7 +388,7 @@ pub(crate) fn adopt(config: &mut Config, theirs: &[Setting]) -> Result<Vec<Diffe
         ("team_there", adopted.team_there),
     ];
     if let Some((field, _)) = spans.into_iter().find(|(_, span)| *span > LONGEST) {
-        return Err(Invalid::new(field, Problem::Other("is too long")));
+        return refuse(field, "is too long");
     }
     adopted.check()?;
     *config = adopted;

@@ -12,7 +12,7 @@ use crate::allocate::Rule;
 use crate::bandwidth::Bandwidth;
 use crate::edition::Edition;
 use crate::ids::NodeId;
-use crate::invalid::{Invalid, Problem, at_most, in_range};
+use crate::invalid::{Invalid, Problem, at_most, in_range, refuse};
 use crate::ledger::{LeaseTerms, Rules};
 use crate::limits;
 use crate::objective::Objective;
@@ -352,10 +352,7 @@ impl Config {
         // Settings that are read from a file or from a witness do not come by `LeaseTerms::new`.
         LeaseTerms::new(self.lease.length(), self.lease.drift())?;
         if self.lease.length() <= self.heartbeat + self.stopping {
-            return Err(Invalid::new(
-                "lease",
-                Problem::Other("must be longer than heartbeat plus stopping"),
-            ));
+            return refuse("lease", "must be longer than heartbeat plus stopping");
         }
         self.check_witnesses()?;
         crate::resource::check(&self.resources)?;
@@ -379,8 +376,10 @@ impl Config {
             return Err(Invalid::new(field, Problem::NotPositive(0.0)));
         }
         if self.limits.frame < Limits::LEAST_FRAME {
-            let problem = Problem::Other("must be at least 32, or no piece of a message fits");
-            return Err(Invalid::new("limits.frame", problem));
+            return refuse(
+                "limits.frame",
+                "must be at least 32, or no piece of a message fits",
+            );
         }
         Ok(())
     }
@@ -413,14 +412,10 @@ impl Config {
             }
         }
         if self.suspicion <= self.heartbeat {
-            return Err(Invalid::new(
-                "suspicion",
-                Problem::Other("must be longer than heartbeat"),
-            ));
+            return refuse("suspicion", "must be longer than heartbeat");
         }
         if self.absence <= self.heartbeat {
-            let problem = Problem::Other("must be longer than heartbeat");
-            return Err(Invalid::new("absence", problem));
+            return refuse("absence", "must be longer than heartbeat");
         }
         if self.remember < self.keep {
             return Err(Invalid::new("remember", Problem::Before("end of keep")));
@@ -457,13 +452,15 @@ impl Config {
         successors: Vec<NodeId>,
     ) -> Result<(), Invalid> {
         if Some(edition) != self.edition.checked_add(1) {
-            return Err(Invalid::new("edition", Problem::Other("must be the next one")));
+            return refuse("edition", "must be the next one");
         }
         let begins = self.successors.is_empty() && witnesses == self.witnesses && !successors.is_empty();
         let completes = !self.successors.is_empty() && witnesses == self.successors && successors.is_empty();
         if !begins && !completes {
-            let problem = Problem::Other("must stay while successors are named, then be the successors");
-            return Err(Invalid::new("witnesses", problem));
+            return refuse(
+                "witnesses",
+                "must stay while successors are named, then be the successors",
+            );
         }
         (self.edition, self.witnesses, self.successors) = (edition, witnesses, successors);
         Ok(())

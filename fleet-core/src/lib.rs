@@ -132,9 +132,12 @@ pub mod bandwidth;
 mod computation;
 mod config;
 mod context;
+mod coordinator;
 mod document_limits;
 mod domain;
 pub mod drive;
+#[doc(hidden)]
+pub mod graph;
 pub mod halt;
 pub mod health;
 pub mod journal;
@@ -178,6 +181,7 @@ pub use action::{Action, Parameter};
 pub use bid::{Bid, Decline};
 pub use condition::{Awaited, Blockage, BlockedDrive, Condition, LoadMismatch, Occupant, PoseDoubt};
 pub use config::{Config, Limits, Scheduling};
+pub use coordinator::SubmitError;
 #[cfg(feature = "std")]
 pub use drive::StartError;
 pub use drive::{Body, Driver, Pilot, Progress};
@@ -212,7 +216,6 @@ pub use regime::{Mode, Regime, Strategy};
 pub use robot::{Battery, BatterySpec, Robot, RobotSpec};
 pub use standing::{Standing, Urgency};
 pub use stop_result::StopResult;
-pub use strategy::SubmitError;
 pub use task::{Alone, Assurance, OnLoss, Priority, Stop, Task, TaskChange, TaskSpec};
 pub use time::{Time, UtcTime};
 pub use transport::{MemoryNetwork, MemoryTransport, Transport};

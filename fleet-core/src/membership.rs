@@ -130,7 +130,7 @@ impl Member {
     }
 }
 
-/// Whether a robot stands still because [people want it so](crate::Node::halt).
+/// Whether a robot stands still because [people want it so](crate::Turn::halt).
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, serde::Serialize, serde::Deserialize)]
 pub enum HaltState {
     /// The robot may move.
@@ -197,6 +197,16 @@ impl Members {
         self.members.iter().map(|(id, member)| (*id, member))
     }
 
+    /// The robots that are not lost.
+    pub(crate) fn alive(&self) -> impl Iterator<Item = (RobotId, &Member)> {
+        self.iter().filter(|(_, member)| member.is_alive())
+    }
+
+    /// Whether `robot` is known, and [worth asking](Member::is_responsive).
+    pub(crate) fn is_responsive(&self, robot: RobotId, now: Time, config: &Config) -> bool {
+        self.get(robot).is_some_and(|it| it.is_responsive(now, config))
+    }
+
     /// How many are [worth asking](Member::is_responsive).
     pub(crate) fn responsive(&self, now: Time, config: &Config) -> usize {
         let members = self.members.values();
@@ -205,7 +215,7 @@ impl Members {
 
     /// Whether no other robot is alive.
     pub(crate) fn is_alone(&self, robot: RobotId) -> bool {
-        self.iter().all(|(id, member)| id == robot || !member.is_alive())
+        self.alive().all(|(id, _)| id == robot)
     }
 
     pub(crate) fn by_seat(&self, seat: usize) -> Option<RobotId> {

@@ -71,7 +71,7 @@ pub enum Event {
     /// The robot must stop this task safely, at once.
     ///
     /// It keeps what it carries for the task: a later `Start` may go on from the same stop. Otherwise the load takes its
-    /// room until it is [cleared](crate::Node::clear_load).
+    /// room until it is [cleared](crate::Turn::clear_load).
     Stop {
         /// The task to stop.
         task: TaskId,
@@ -94,7 +94,7 @@ pub enum Event {
         /// The place of the nearest refuge.
         at: Place,
     },
-    /// The robot must stand still, because people have [halted](crate::Node::halt) it. Stop all motion, whatever the
+    /// The robot must stand still, because people have [halted](crate::Turn::halt) it. Stop all motion, whatever the
     /// robot does, and begin nothing until [`Resumed`](Event::Resumed).
     ///
     /// If the robot works on a task, a [`Stop`](Event::Stop) follows, and the robot keeps the task. After a restart the
@@ -172,14 +172,14 @@ pub enum Event {
         fleet: UtcTime,
     },
     /// A majority of the witnesses has this task in its journal, so the task cannot be lost. This acknowledges
-    /// [`submit`](crate::Node::submit). Every witness that knows the task reports it.
+    /// [`submit`](crate::Turn::submit). Every witness that knows the task reports it.
     Accepted(TaskId),
     /// Another witness has a different task with this id. The fleet accepts at most one of the two. A witness reports
     /// this once after each start. [`Displaced`](Self::Displaced) follows if its own task loses.
     Conflict(TaskId),
     /// The robot of this task is lost or has left it, and the task does not go to another robot by itself
     /// ([`OnLoss::Ask`](crate::OnLoss::Ask)). It waits until its robot goes on, or until you call
-    /// [`reopen`](crate::Node::reopen). The leader reports this.
+    /// [`reopen`](crate::Turn::reopen). The leader reports this.
     Lost {
         /// The task that waits.
         task: TaskId,
@@ -196,7 +196,7 @@ pub enum Event {
         /// The robot that the witness knew as the owner, if there is one.
         other: Option<RobotId>,
     },
-    /// This robot was [taken out of service](crate::Node::drain), and has no task left. The leader reports this.
+    /// This robot was [taken out of service](crate::Turn::drain), and has no task left. The leader reports this.
     Drained(RobotId),
     /// This witness hears this robot for the first time, or again after the robot restarted or was lost.
     RobotJoined(RobotId),
@@ -273,7 +273,7 @@ pub enum Event {
     /// This witness ignores a robot, because it does not keep to the grants of [traffic control](crate::movement). It
     /// runs an earlier build, or a loop without an [`Executor`](crate::drive::Executor). Take it off the floor.
     RobotRefused(RobotId),
-    /// This witness has learned that people have [changed](crate::Node::change_task) this task. Its record has the new
+    /// This witness has learned that people have [changed](crate::Turn::change_task) this task. Its record has the new
     /// values.
     TaskChanged(TaskId),
     /// This witness ignores a robot, because it does not know the resources in the [settings of the fleet](crate::settings).
@@ -454,7 +454,7 @@ pub enum Reopened {
     Forfeited(Forfeit),
     /// The robot tried and failed. This is the reason that its application gave.
     Failed(String),
-    /// The robot was silent until its leases had run out, or people [reopened](crate::Node::reopen) the task.
+    /// The robot was silent until its leases had run out, or people [reopened](crate::Turn::reopen) the task.
     RobotLost,
     /// The robot never answered the award, or never came to own the task.
     Unanswered,

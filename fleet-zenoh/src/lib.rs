@@ -10,8 +10,6 @@ mod blocklist;
 #[cfg(feature = "tls")]
 pub mod certs;
 mod clock;
-#[cfg(feature = "tls")]
-mod folders;
 pub mod key;
 pub mod link;
 pub mod offload;

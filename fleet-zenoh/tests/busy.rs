@@ -140,7 +140,7 @@ fn no_task_is_lost_or_done_twice_while_robots_send_bulk_over_tls() {
                 let task = task(submitted);
                 let asked = chief
                     .handle()
-                    .ask(move |turn| turn.node.submit(turn.now, task, turn.travel));
+                    .ask(move |turn| turn.node.turn(turn.now, turn.travel).submit(task));
                 asked.wait(LONG).unwrap().unwrap();
                 continue;
             }

@@ -43,7 +43,7 @@ fn node() -> Node {
     });
     let robot = Robot::new(spec).unwrap();
     let mut node = Node::robot(Config::new(ROBOT.node()), robot, 1).unwrap();
-    node.submit(Time::ZERO, task(9), &mut Euclidean).unwrap();
+    node.turn(Time::ZERO, &mut Euclidean).submit(task(9)).unwrap();
     for second in 1..10 {
         while !matches!(node.poll_output(), None | Some(Output::Event(_))) {}
         node.handle_timeout(Time::from_secs(second), &mut Euclidean);

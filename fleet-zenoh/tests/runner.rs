@@ -81,7 +81,7 @@ fn a_coordinator_and_three_robots_finish_ten_tasks() {
     for k in 1..=10 {
         let submitted = chief
             .handle()
-            .ask(move |turn| turn.node.submit(turn.now, task(k), turn.travel));
+            .ask(move |turn| turn.node.turn(turn.now, turn.travel).submit(task(k)));
         submitted.wait(LONG).unwrap().unwrap();
     }
     let mut ended = 0;
@@ -116,7 +116,7 @@ fn a_journal_on_disk_is_there_after_a_restart() {
     let post = |k| {
         runner
             .handle()
-            .post(move |turn| drop(turn.node.submit(turn.now, task(k), turn.travel)))
+            .post(move |turn| drop(turn.node.turn(turn.now, turn.travel).submit(task(k))))
     };
     let all = 600; // more than the node takes between two frames
     (1..=all).try_for_each(post).unwrap();
@@ -202,7 +202,7 @@ fn an_event_handler_may_own_its_runner() {
     let handle = runner.handle();
     *slot.lock().unwrap() = Some(runner);
     handle
-        .post(|turn| drop(turn.node.submit(turn.now, task(1), turn.travel)))
+        .post(|turn| drop(turn.node.turn(turn.now, turn.travel).submit(task(1))))
         .unwrap();
     until("it has stopped itself", || handle.is_stopped());
 }
@@ -214,7 +214,7 @@ fn within(runtime: &Runtime) {
         let (runner, _told) = coordinator(&session, &new_fleet());
         let handle = runner.handle();
         let submitted = handle
-            .ask(|turn| turn.node.submit(turn.now, task(1), turn.travel))
+            .ask(|turn| turn.node.turn(turn.now, turn.travel).submit(task(1)))
             .await;
         assert_eq!(submitted, Ok(Ok(())));
         let records = handle.ask(|turn| turn.node.records().count()).await;

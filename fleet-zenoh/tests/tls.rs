@@ -59,7 +59,7 @@ fn work(center: &Session, robots: &[Session], fleet: &FleetId, note: &'static [u
     for k in 1..=10 {
         let submitted = chief
             .handle()
-            .ask(move |turn| turn.node.submit(turn.now, task(k, note), turn.travel));
+            .ask(move |turn| turn.node.turn(turn.now, turn.travel).submit(task(k, note)));
         submitted.wait(LONG).unwrap().unwrap();
     }
     let mut ended = 0;

@@ -24,7 +24,10 @@ impl Part for Commitments {
 
     fn command(node: &mut Node, now: Time, input: &mut Input<'_>) -> Option<()> {
         let (robot, task) = input.value()?;
-        node.clear_load(now, robot, task, &mut Euclidean).ok().map(drop)
+        node.turn(now, &mut Euclidean)
+            .clear_load(robot, task)
+            .ok()
+            .map(drop)
     }
 
     fn check(node: &Node, _now: Time) {

@@ -3,18 +3,19 @@
 //! The input is a sequence of steps: a byte that says what happens and at which node, and what that needs. Messages of
 //! the fuzzer's making come in the name of any other node. What the nodes say to each other arrives as well.
 
-use std::collections::VecDeque;
+use std::marker::PhantomData;
+use std::sync::Arc;
 use std::time::Duration;
 
 use fleet_core::resource::{Kind, Region, Resource};
-use fleet_core::transport::Destination;
 use fleet_core::wire::VERSION;
-use fleet_core::{BatterySpec, Config, Euclidean, Node, NodeId, Output, Place, Point};
+use fleet_core::{BatterySpec, Config, Node, NodeId, Output, Place, Point};
 use fleet_core::{Robot, RobotSpec, Time};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use crate::Input;
+use crate::testbed::{Frame, Script, Testbed};
 
 /// The witnesses, the robots, and two strangers.
 const IDS: [u128; 7] = [1, 2, 3, 4, 5, 0, 6];
@@ -22,8 +23,6 @@ const WITNESSES: usize = 3;
 const NODES: usize = 5;
 /// Frames that may follow from one step at most.
 const ANSWERS: usize = 10_000;
-/// Calls that a node may want at one moment.
-const CALLS: usize = 100;
 
 /// A part of a node with its own kind of frame.
 pub trait Part {
@@ -49,22 +48,39 @@ pub trait Part {
 
 /// Runs the steps in `bytes`.
 pub fn run<P: Part>(bytes: &[u8]) {
-    let (mut cluster, mut input) = (Cluster::new(), Input::new(bytes, &IDS));
+    let (mut cluster, mut input) = (Cluster::<P>::new(), Input::new(bytes, &IDS));
     cluster.wait(Duration::ZERO);
-    cluster.settle::<P>();
+    cluster.settle_and_check();
     while let Some(step) = input.byte() {
-        cluster.step::<P>(step, &mut input);
-        cluster.settle::<P>();
+        cluster.step(step, &mut input);
+        cluster.settle_and_check();
     }
 }
 
-struct Cluster {
-    now: Time,
+type Cluster<P> = Testbed<Rig<P>>;
+
+struct Rig<P> {
     boot: u32,
-    nodes: [Node; NODES],
-    journals: [Vec<Vec<u8>>; NODES],
     /// The nodes whose own frames are lost, in both directions.
     is_cut_off: [bool; NODES],
+    part: PhantomData<P>,
+}
+
+impl<P: Part> Script for Rig<P> {
+    type Key = usize;
+
+    fn observe(_: &mut Cluster<P>, _: usize, output: &Output) {
+        if let Output::Send(outgoing) = output
+            && let Some(bytes) = outgoing.frame.strip_prefix(&[VERSION, P::KIND])
+        {
+            let message: P::Message = postcard::from_bytes(bytes).expect("the target's type");
+            assert_eq!(postcard::to_allocvec(&message).as_deref(), Ok(bytes));
+        }
+    }
+
+    fn carry(&mut self, Frame { from, to, bytes }: Frame<usize>) -> Option<Arc<[u8]>> {
+        (!self.is_cut_off[from] && !self.is_cut_off[to]).then_some(bytes)
+    }
 }
 
 fn id(k: usize) -> NodeId {
@@ -110,18 +126,19 @@ fn start(k: usize, boot: u32, journal: &[Vec<u8>]) -> Node {
     node.expect("a node can read its own journal")
 }
 
-impl Cluster {
+impl<P: Part> Cluster<P> {
     fn new() -> Self {
-        Cluster {
-            now: Time::ZERO,
+        let rig = Rig {
             boot: 1,
-            nodes: std::array::from_fn(|k| start(k, 1, &[])),
-            journals: Default::default(),
             is_cut_off: [false; NODES],
-        }
+            part: PhantomData,
+        };
+        let mut cluster = Testbed::empty(Time::ZERO, rig);
+        cluster.nodes.extend((0..NODES).map(|k| (k, start(k, 1, &[]))));
+        cluster
     }
 
-    fn step<P: Part>(&mut self, step: u8, input: &mut Input<'_>) -> Option<()> {
+    fn step(&mut self, step: u8, input: &mut Input<'_>) -> Option<()> {
         let (now, which) = (self.now, usize::from(step / 8));
         let at = which % NODES;
         let from = (at + 1 + which / NODES % (NODES - 1)) % NODES;
@@ -135,83 +152,26 @@ impl Cluster {
                 );
             }
             2 => drop(self.receive(from, at, &[&[VERSION, P::KIND], input.frame(1)?].concat())),
-            3 | 4 => P::command(&mut self.nodes[at], now, input)?,
+            3 | 4 => P::command(self.node(at), now, input)?,
             5 | 6 => self.wait(Duration::from_millis(50 * u64::from(input.byte()?))),
             _ => match input.byte()? % 4 {
                 0 => self.is_cut_off[at] ^= true,
-                1 => self.restart(at, self.journals[at].clone()),
-                2 => self.restart(at, self.nodes[at].memory().collect()),
+                1 => self.restart(at, self.journals.get(&at).cloned().unwrap_or_default()),
+                2 => self.restart(at, self.nodes[&at].memory().collect()),
                 _ => self.restart(at, Vec::new()),
             },
         }
         Some(())
     }
 
-    /// Returns whether the node could read the frame.
-    fn receive(&mut self, from: usize, to: usize, frame: &[u8]) -> bool {
-        let dropped = self.nodes[to].dropped();
-        self.nodes[to].handle_frame(self.now, id(from), frame, &mut Euclidean);
-        self.nodes[to].dropped() == dropped
-    }
-
     fn restart(&mut self, k: usize, journal: Vec<Vec<u8>>) {
         self.boot += 1;
-        self.nodes[k] = start(k, self.boot, &journal);
-        self.journals[k] = journal;
+        self.nodes.insert(k, start(k, self.script.boot, &journal));
+        self.journals.insert(k, journal);
     }
 
-    /// Calls each node as a driver does: again, until the next moment is to come.
-    fn wait(&mut self, span: Duration) {
-        self.now = self.now + span;
-        for node in &mut self.nodes {
-            let is_done = (0..CALLS).any(|_| {
-                node.handle_timeout(self.now, &mut Euclidean);
-                node.poll_timeout().is_none_or(|next| next > self.now)
-            });
-            assert!(is_done, "{:?} is never done with {:?}", node.id(), self.now);
-        }
-    }
-
-    /// Delivers what the nodes say to each other.
-    fn settle<P: Part>(&mut self) {
-        let mut frames = VecDeque::new();
-        (0..NODES).for_each(|from| self.collect::<P>(from, &mut frames));
-        for _ in 0..ANSWERS {
-            let Some((from, to, frame)) = frames.pop_front() else {
-                return self.nodes.iter().for_each(|node| P::check(node, self.now));
-            };
-            assert!(
-                self.receive(from, to, &frame),
-                "{from} sent what {to} cannot read"
-            );
-            self.collect::<P>(to, &mut frames);
-        }
-        panic!("the nodes talk without end");
-    }
-
-    fn collect<P: Part>(&mut self, from: usize, frames: &mut VecDeque<(usize, usize, Vec<u8>)>) {
-        while let Some(output) = self.nodes[from].poll_output() {
-            match output {
-                Output::Store(entry) => self.journals[from].push(entry.encode()),
-                Output::Send(outgoing) => {
-                    if let Some(bytes) = outgoing.frame.strip_prefix(&[VERSION, P::KIND]) {
-                        let message: P::Message = postcard::from_bytes(bytes).expect("the target's type");
-                        assert_eq!(postcard::to_allocvec(&message).as_deref(), Ok(bytes));
-                    }
-                    let hears = |to: &usize| match outgoing.to {
-                        _ if *to == from || self.is_cut_off[from] || self.is_cut_off[*to] => false,
-                        Destination::Node(node) => node == id(*to),
-                        Destination::Robots => *to >= WITNESSES,
-                        _ => true,
-                    };
-                    frames.extend(
-                        (0..NODES)
-                            .filter(hears)
-                            .map(|to| (from, to, outgoing.frame.to_vec())),
-                    );
-                }
-                _ => {}
-            }
-        }
+    fn settle_and_check(&mut self) {
+        self.settle_within(ANSWERS);
+        self.nodes.values().for_each(|node| P::check(node, self.now));
     }
 }

@@ -3,9 +3,14 @@
 pub mod cluster;
 mod input;
 mod solve;
+mod strict;
+
+/// The network of the core's own tests.
+#[path = "../../fleet-core/tests/shared/testbed.rs"]
+pub mod testbed;
 
 /// The files themselves: their crate would bring all that its programs draw with, which takes minutes to build.
-#[path = "../../examples/src/instances/mod.rs"]
+#[path = "../../fleet-core/simulator/src/instances/mod.rs"]
 pub mod instances;
 
 pub use input::Input;

@@ -203,23 +203,19 @@ async fn site(State(app): Shared, Extension(user): Extension<User>) -> Response 
 
 async fn view(State(app): Shared, headers: HeaderMap, body: Bytes) -> Result<Response, Refusal> {
     let query: Query = read(&headers, &body)?;
-    let answer = blocking(app.views.clone(), move || app.view(query)).await;
-    answer
-        .map(reply)
-        .map_err(|why| Refusal(StatusCode::SERVICE_UNAVAILABLE, why))
+    let (room, work) = (app.views.clone(), move || app.view(query));
+    blocking(room, work, StatusCode::SERVICE_UNAVAILABLE).await
 }
 
 /// Answers a point of the map with the nearest one at which robots can stop.
 async fn stop(State(app): Shared, headers: HeaderMap, body: Bytes) -> Result<Response, Refusal> {
     let [x, y]: [f64; 2] = read(&headers, &body)?;
-    let answer = blocking(app.views.clone(), move || {
+    let room = app.views.clone();
+    let work = move || {
         let stop = app.backend.site().stop_near(Point::new(x, y));
         Ok(to_json(&position(stop.into())).to_string().into())
-    });
-    answer
-        .await
-        .map(reply)
-        .map_err(|why| Refusal(StatusCode::SERVICE_UNAVAILABLE, why))
+    };
+    blocking(room, work, StatusCode::SERVICE_UNAVAILABLE).await
 }
 
 async fn order(
@@ -241,17 +237,14 @@ async fn order(
     }
     let order: Value = read(&headers, &body)?;
     let is_urgent = Verb::named(&verb).is_some_and(|verb| verb.is_urgent(|| &order));
-    let room = if is_urgent { &app.halts } else { &app.orders };
-    let answer = blocking(room.clone(), move || {
+    let room = if is_urgent { &app.halts } else { &app.orders }.clone();
+    let work = move || {
         let answer = app.backend.order(&user, &verb, &order)?;
         // The next view must show what the order has changed.
         app.cache().clear();
         Ok(answer.to_string().into())
-    });
-    answer
-        .await
-        .map(reply)
-        .map_err(|why| Refusal(StatusCode::UNPROCESSABLE_ENTITY, why))
+    };
+    blocking(room, work, StatusCode::UNPROCESSABLE_ENTITY).await
 }
 
 async fn order_v1(
@@ -302,16 +295,19 @@ impl App {
 }
 
 /// Runs `work` off the server's thread. The work holds a permit of `room` until it ends, even if the client disconnects.
+/// Its error is refused with the status `failed`.
 async fn blocking(
     room: Arc<Semaphore>,
     work: impl FnOnce() -> Result<Bytes, String> + Send + 'static,
-) -> Result<Bytes, String> {
+    failed: StatusCode,
+) -> Result<Response, Refusal> {
     let permit = room.acquire_owned().await;
     let done = tokio::task::spawn_blocking(move || {
         let _permit = permit;
         work()
     });
-    done.await.map_err(|error| error.to_string())?
+    let answer = done.await.unwrap_or_else(|error| Err(error.to_string()));
+    answer.map(reply).map_err(|why| Refusal(failed, why))
 }
 
 fn read<T: DeserializeOwned>(headers: &HeaderMap, body: &[u8]) -> Result<T, Refusal> {

@@ -48,7 +48,7 @@ pub(super) struct Movable {
 }
 
 /// Times as the search reckons with them: seconds since the first robot is free.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, Default)]
 pub(super) struct Clock(pub(super) Micros);
 
 impl Clock {

@@ -99,7 +99,7 @@ fn round(tasks: usize) -> Duration {
 }
 
 /// The search of a [`Cluster`], in short steps. Each of them must get the same cluster.
-#[derive(Clone)]
+#[derive(Clone, Default)]
 pub(crate) struct Improvement {
     clock: Clock,
     places: Places,
@@ -190,13 +190,8 @@ impl Improvement {
             priced,
             movable,
             given,
-            ways: None,
-            ways_back: Vec::new(),
             urgencies,
-            tier: None,
-            rounds: 0,
-            done: 0,
-            work: Duration::ZERO,
+            ..Improvement::default()
         })
     }
 

@@ -8,7 +8,7 @@ use ordered_float::OrderedFloat;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::ability::Ability;
-use crate::invalid::{Invalid, Problem, at_most};
+use crate::invalid::{Invalid, Problem, at_most, refuse};
 use crate::limits;
 use crate::sorted::SortedMap;
 
@@ -73,8 +73,10 @@ impl Action {
     pub fn with(mut self, key: &str, value: impl Into<Parameter>) -> Result<Self, Invalid> {
         let is_allowed = |c: char| c.is_ascii_alphanumeric() || "-_.".contains(c);
         if !(1..=limits::ACTION_NAME_BYTES).contains(&key.len()) || !key.chars().all(is_allowed) {
-            let problem = Problem::Other("each key must have 1 to 32 letters, digits, '-', '_' and '.'");
-            return Err(Invalid::new("parameters", problem));
+            return refuse(
+                "parameters",
+                "each key must have 1 to 32 letters, digits, '-', '_' and '.'",
+            );
         }
         let value = value.into();
         if let Some(number) = value.as_f64().filter(|number| !number.is_finite()) {

@@ -24,7 +24,7 @@ pub enum Condition {
         /// Whether all its leases have ended.
         lost: bool,
     },
-    /// People have [halted](crate::Node::halt) the robot, and it has not confirmed that.
+    /// People have [halted](crate::Turn::halt) the robot, and it has not confirmed that.
     Halting,
     /// The robot has confirmed its halt. [`Node::stands_still`](crate::Node::stands_still) says whether its body has too.
     Halted,
@@ -50,7 +50,7 @@ pub enum Condition {
     Travelling,
     /// The robot does nothing, and a failed [health](crate::health) check keeps it from taking tasks.
     Unhealthy,
-    /// The robot does nothing, and people have [drained](crate::Node::drain) it.
+    /// The robot does nothing, and people have [drained](crate::Turn::drain) it.
     Drained,
     /// The robot does nothing, and takes tasks.
     Idle,

@@ -8,7 +8,7 @@ use ordered_float::OrderedFloat;
 use serde::{Deserialize, Serialize};
 
 use crate::action::Action;
-use crate::invalid::{Invalid, Problem, at_most};
+use crate::invalid::{Invalid, Problem, at_most, refuse};
 use crate::limits;
 use crate::sorted::Sort;
 
@@ -41,16 +41,15 @@ impl Details {
                 return Err(Invalid::new("name", Problem::Empty));
             }
             if name.chars().any(char::is_control) {
-                return Err(Invalid::new(
-                    "name",
-                    Problem::Other("must have no control characters"),
-                ));
+                return refuse("name", "must have no control characters");
             }
         }
         self.actions.order_by_key(|(stop, _)| *stop);
         if let Some((stop, _)) = self.actions.last().filter(|(stop, _)| *stop >= stops) {
-            let problem = Problem::Other("is for a stop that the task does not have");
-            return Err(Invalid::new(format!("stops[{stop}].action"), problem));
+            return refuse(
+                format!("stops[{stop}].action"),
+                "is for a stop that the task does not have",
+            );
         }
         if let Some(pair) = self.actions.windows(2).find(|pair| pair[0].0 == pair[1].0) {
             return Err(Invalid::new("actions", Problem::Duplicate(pair[0].0.to_string())));
@@ -62,17 +61,11 @@ impl Details {
         for (stop, heading) in &self.headings {
             let field = format!("stops[{stop}].heading");
             if *stop >= stops {
-                return Err(Invalid::new(
-                    field,
-                    Problem::Other("is for a stop that the task does not have"),
-                ));
+                return refuse(field, "is for a stop that the task does not have");
             }
             // A larger number is probably in degrees.
             if !(-6.3..=6.3).contains(&heading.0) {
-                return Err(Invalid::new(
-                    field,
-                    Problem::Other("must be in radians, from -6.3 to 6.3"),
-                ));
+                return refuse(field, "must be in radians, from -6.3 to 6.3");
             }
         }
         Ok(self)

@@ -14,7 +14,7 @@ use crate::sorted::SortedMap;
 pub struct Holdup {
     /// The metres by which the ways around closures, queues and robots that will not move are longer.
     pub detour: u32,
-    /// The seconds of waiting in the queues at the task's stops, and at the gates on the way.
+    /// The seconds of waiting in the queues at the task's stops, and at the bottlenecks on the way.
     pub queue: u32,
 }
 

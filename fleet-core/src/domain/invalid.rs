@@ -87,6 +87,11 @@ impl Invalid {
     }
 }
 
+/// The error that `field` has a `problem` for which there are only words.
+pub(crate) fn refuse<T>(field: impl Into<String>, problem: &'static str) -> Result<T, Invalid> {
+    Err(Invalid::new(field, Problem::Other(problem)))
+}
+
 /// `value`, if it is finite and from `min` to `max`.
 pub(crate) fn in_range(field: &str, value: f64, min: f64, max: f64) -> Result<f64, Invalid> {
     let problem = if !value.is_finite() {

@@ -14,6 +14,7 @@ pub(crate) mod details;
 pub(crate) mod edition;
 pub(crate) mod epoch;
 pub(crate) mod features;
+pub(crate) mod fingerprint;
 pub(crate) mod holdup;
 pub(crate) mod identity;
 pub mod ids;

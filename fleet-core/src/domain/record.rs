@@ -175,7 +175,7 @@ impl Order {
 /// What a witness knows of one task, and shares with the others.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 pub struct TaskRecord {
-    /// The task, as it was submitted or [changed](crate::Node::change_task) last.
+    /// The task, as it was submitted or [changed](crate::Turn::change_task) last.
     pub task: Arc<Task>,
     /// When the task was submitted.
     pub submitted: UtcTime,

@@ -199,6 +199,43 @@ pub(crate) fn pause(retry: Duration, tries: u32, seed: u64) -> Duration {
     whole + whole * chance as u32 / 1_024
 }
 
+/// The timer of something that a node does again and again, such as sending a message until it is answered.
+///
+/// The default is due at once.
+#[derive(Clone, Copy, Default, PartialEq, Eq, Hash, Debug)]
+pub(crate) struct Repeat(Time);
+
+impl Repeat {
+    /// Returns a timer that is first due at this `time`.
+    pub(crate) const fn at(time: Time) -> Self {
+        Repeat(time)
+    }
+
+    pub(crate) const fn next(self) -> Time {
+        self.0
+    }
+
+    /// Returns whether the timer is due, and leaves it as it is. This suits a caller that learns the next pause only from
+    /// its work, or that may stop the timer.
+    pub(crate) fn has_come(self, now: Time) -> bool {
+        now >= self.0
+    }
+
+    /// Makes the timer due at this `time`, unless it is due earlier.
+    pub(crate) fn bring_forward(&mut self, time: Time) {
+        self.0 = self.0.min(time);
+    }
+
+    /// Returns whether the timer is due. If it is, it is due again after `pause`.
+    pub(crate) fn is_due(&mut self, now: Time, pause: Duration) -> bool {
+        let is_due = self.has_come(now);
+        if is_due {
+            self.0 = now + pause;
+        }
+        is_due
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

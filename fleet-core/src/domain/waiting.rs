@@ -47,11 +47,11 @@ pub enum Waiting {
     RobotGone {
         /// The silent robot.
         robot: RobotId,
-        /// `true` if the task waits for this robot, or until it is [reopened](crate::Node::reopen). `false` if another
+        /// `true` if the task waits for this robot, or until it is [reopened](crate::Turn::reopen). `false` if another
         /// robot gets it when the lease has run out.
         ask: bool,
     },
-    /// The robot of the task is [halted](crate::Node::halt).
+    /// The robot of the task is [halted](crate::Turn::halt).
     RobotHalted(RobotId),
     /// The robot of the task charges first.
     RobotCharging(RobotId),
@@ -89,7 +89,7 @@ pub enum Waiting {
         condition: Condition,
     },
     /// A robot has begun the task and does not go on. No other robot gets the task until it is
-    /// [reopened](crate::Node::reopen).
+    /// [reopened](crate::Turn::reopen).
     #[non_exhaustive]
     Committed {
         /// The robot, which is heard.

@@ -99,7 +99,7 @@ pub trait Body {
     /// Returns how much the body carries, in any unit: 0 if it is empty, `None` if it does not know.
     ///
     /// If that contradicts what the robot has picked up and put down, the robot hands over its tasks and stands. It goes on
-    /// when a person has taken off a load that no task explains, or has put back or [cleared](crate::Node::clear_load) a
+    /// when a person has taken off a load that no task explains, or has put back or [cleared](crate::Turn::clear_load) a
     /// lost one. So return exactly 0 for an empty body, whatever its scale shows.
     fn load(&self) -> Option<f64> {
         None
@@ -288,7 +288,7 @@ pub enum Notice {
     Done,
     /// The robot has left the task, and the body was halted. Under traffic control, it may drive on if only its plan has changed.
     ///
-    /// The body keeps its load. If it puts the load down, call [`clear_load`](crate::Node::clear_load).
+    /// The body keeps its load. If it puts the load down, call [`clear_load`](crate::Turn::clear_load).
     #[non_exhaustive]
     Stopped {
         /// Why. `None` if the program ends.

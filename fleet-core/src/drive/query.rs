@@ -49,7 +49,7 @@ pub enum Standstill {
     Pose,
     /// The node has not joined its fleet yet, or is [kept out](crate::Node::kept_out).
     Outside,
-    /// People have [halted](crate::Node::halt) the robot.
+    /// People have [halted](crate::Turn::halt) the robot.
     Halted,
     /// The node does not [permit](crate::Node::permit) the task.
     Permit,
@@ -160,7 +160,7 @@ pub(super) struct Query {
 }
 
 /// What the node allows at present.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(super) struct Reply {
     /// Why the body must not move. Resources are not judged here.
     pub(super) doubt: Option<Standstill>,
@@ -344,16 +344,10 @@ impl Query {
             charge_to: node.charge_to(),
             utc: node.calendar_time(now),
             left: node.time_to_act(self.task.map(|(task, ..)| task), now),
-            way: None,
-            tolerance: None,
-            stop: None,
-            is_way_barred: false,
-            bearings: Bearings::default(),
-            is_goal_taken: false,
             resource_changes: node.resource_changes(),
-            is_drive_barred: false,
             carries: node.carries(),
             order: node.latest_order(),
+            ..Reply::default()
         }
     }
 }

@@ -143,7 +143,7 @@ impl Halt {
         self.is_locked
     }
 
-    /// Returns who has given it. Empty if that is unknown: it came by [`Node::halt`](crate::Node::halt) or from an earlier
+    /// Returns who has given it. Empty if that is unknown: it came by [`Turn::halt`](crate::Turn::halt) or from an earlier
     /// build, or only a robot has remembered it.
     pub fn author(&self) -> &str {
         &self.author
@@ -239,7 +239,7 @@ impl Resume {
     }
 
     /// Releases these robots from all halts that are not locked. It also means "try again", as
-    /// [`Node::halt`](crate::Node::halt) describes.
+    /// [`Turn::halt`](crate::Turn::halt) describes.
     pub fn robots(robots: impl IntoIterator<Item = RobotId>) -> Self {
         Resume {
             robots: robots.into_iter().collect(),

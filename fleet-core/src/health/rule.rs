@@ -4,7 +4,7 @@ use alloc::string::String;
 use core::time::Duration;
 
 use super::{Level, Restriction};
-use crate::invalid::{Invalid, Problem, in_range};
+use crate::invalid::{Invalid, in_range, refuse};
 
 /// The limits of a measured value. A level begins at its limit, and ends when the value is better than the limit by more
 /// than the hysteresis.
@@ -46,7 +46,7 @@ impl Threshold {
                 true => "must not be above `error`, as high values are bad here",
                 false => "must not be below `error`, as low values are bad here",
             };
-            return Err(Invalid::new("warn", Problem::Other(problem)));
+            return refuse("warn", problem);
         }
         Ok(Threshold {
             warn,

@@ -129,7 +129,7 @@ impl Commitment {
     }
 
     /// Returns the most that the robot may carry for the task. It is zero after a person has
-    /// [cleared](crate::Node::clear_load) the load.
+    /// [cleared](crate::Turn::clear_load) the load.
     pub fn load(&self) -> Load {
         let WorkReport { load, work, .. } = self.report;
         match self.is_cleared {
@@ -149,7 +149,7 @@ impl Commitment {
         self.key.2
     }
 
-    /// Returns whether a person has [cleared](crate::Node::clear_load) the load.
+    /// Returns whether a person has [cleared](crate::Turn::clear_load) the load.
     pub const fn is_cleared(&self) -> bool {
         self.is_cleared
     }
@@ -181,7 +181,7 @@ impl Commitment {
     /// Returns whether a robot could take `task` for the [unloading](Self::unloading_tasks) of a load, now or later. Its id
     /// has that form, and it puts down what it has not picked up.
     ///
-    /// [`Node::submit`](crate::Node::submit) trusts its caller. [`Command::Submit`](crate::orders::Command::Submit) refuses these.
+    /// [`Turn::submit`](crate::Turn::submit) trusts its caller. [`Command::Submit`](crate::orders::Command::Submit) refuses these.
     pub fn is_unloading(task: &Task) -> bool {
         Commitment::is_unloading_id(task.id()) && task.lowest_load() != Load::ZERO
     }
@@ -206,7 +206,7 @@ impl Commitment {
     }
 
     /// Returns whether the witnesses refuse the task to all other robots, until a person
-    /// [reopens](crate::Node::reopen) it.
+    /// [reopens](crate::Turn::reopen) it.
     pub fn bars(&self) -> bool {
         self.report.bars && !self.is_released && !self.is_done()
     }

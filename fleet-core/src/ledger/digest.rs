@@ -7,8 +7,9 @@
 //! additions.
 
 use alloc::vec::Vec;
-use core::hash::{Hash, Hasher};
+use core::hash::Hash;
 
+use crate::domain::fingerprint::Fingerprint;
 use crate::ids::{TaskId, scramble};
 use crate::message::Scope;
 use crate::sorted::SortedMap;
@@ -148,46 +149,7 @@ impl Sums {
 
 /// Returns a hash that is the same on every machine.
 pub(crate) fn fingerprint<R: Hash>(record: &R) -> u64 {
-    let mut hasher = Fnv(0xcbf2_9ce4_8422_2325);
+    let mut hasher = Fingerprint::new();
     record.hash(&mut hasher);
-    scramble(hasher.0)
-}
-
-/// FNV-1a, 64 bits, integers in little-endian order: the same on every machine.
-struct Fnv(u64);
-
-impl Hasher for Fnv {
-    fn finish(&self) -> u64 {
-        self.0
-    }
-
-    fn write(&mut self, bytes: &[u8]) {
-        for byte in bytes {
-            self.0 = (self.0 ^ u64::from(*byte)).wrapping_mul(0x0000_0100_0000_01b3);
-        }
-    }
-
-    fn write_u16(&mut self, value: u16) {
-        self.write(&value.to_le_bytes());
-    }
-
-    fn write_u128(&mut self, value: u128) {
-        self.write(&value.to_le_bytes());
-    }
-
-    fn write_u32(&mut self, value: u32) {
-        self.write(&value.to_le_bytes());
-    }
-
-    fn write_u64(&mut self, value: u64) {
-        self.write(&value.to_le_bytes());
-    }
-
-    fn write_usize(&mut self, value: usize) {
-        self.write_u64(value as u64);
-    }
-
-    fn write_isize(&mut self, value: isize) {
-        self.write_u64(value as u64);
-    }
+    scramble(hasher.value())
 }

@@ -23,11 +23,11 @@ pub enum Command {
     Halt(Halt),
     /// Ends halts.
     Resume(Resume),
-    /// [Pauses](crate::Node::pause) tasks (`true`), or lets them go on.
+    /// [Pauses](crate::Turn::pause) tasks (`true`), or lets them go on.
     Pause(Vec<TaskId>, bool),
-    /// [Drains](crate::Node::drain) robots that have reported, or puts them back into service.
+    /// [Drains](crate::Turn::drain) robots that have reported, or puts them back into service.
     Drain(Vec<RobotId>, Option<Drain>),
-    /// [Changes the floor](crate::Node::order_floor).
+    /// [Changes the floor](crate::Turn::order_floor).
     Floor(FloorOrder),
     /// The application acts when the order reaches [`Stage::Act`](super::Stage::Act). Set the order's
     /// [`digest`](Order::digest), and give it no other command.
@@ -39,23 +39,23 @@ pub enum Command {
         /// Whether a repetition could set robots moving. The witnesses keep the ids of such orders much longer.
         releases: bool,
     },
-    /// [Submits](crate::Node::submit) tasks, and waits until they are accepted. It refuses the ids of unloadings.
+    /// [Submits](crate::Turn::submit) tasks, and waits until they are accepted. It refuses the ids of unloadings.
     Submit(Vec<Task>),
-    /// [Cancels](crate::Node::cancel) tasks, and waits until they have ended.
+    /// [Cancels](crate::Turn::cancel) tasks, and waits until they have ended.
     Cancel(Vec<TaskId>),
-    /// [Changes](crate::Node::change_task) a task that has not begun.
+    /// [Changes](crate::Turn::change_task) a task that has not begun.
     Change(TaskId, TaskChange),
-    /// [Reopens](crate::Node::reopen) tasks that wait for a lost robot.
+    /// [Reopens](crate::Turn::reopen) tasks that wait for a lost robot.
     Reopen(Vec<TaskId>),
-    /// [Clears](crate::Node::clear_load) a robot's stranded load of this task, or all of its loads.
+    /// [Clears](crate::Turn::clear_load) a robot's stranded load of this task, or all of its loads.
     Clear(RobotId, Option<TaskId>),
-    /// Says that a person has [delivered](crate::Node::deliver_load) a stranded load, and waits until its task has ended.
+    /// Says that a person has [delivered](crate::Turn::deliver_load) a stranded load, and waits until its task has ended.
     Deliver(RobotId, TaskId),
     /// Makes a robot take its stranded load to another place. The outcome's first task does that.
     Unload(Unload),
-    /// [Sends robots to charge](crate::Node::send_to_charge), and waits for their answers.
+    /// [Sends robots to charge](crate::Turn::send_to_charge), and waits for their answers.
     Charge(Vec<RobotId>),
-    /// [Frees](crate::Node::free_resources) this resource of a lost robot, or all of them.
+    /// [Frees](crate::Turn::free_resources) this resource of a lost robot, or all of them.
     Free(RobotId, Option<String>),
     /// Says that the [doubted poses](crate::Condition::DoubtedPose) of these robots are right, and waits until they have
     /// heard that. `None` stands for all robots with such a pose.

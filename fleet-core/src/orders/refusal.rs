@@ -124,7 +124,7 @@ impl From<Invalid> for Refusal {
     }
 }
 
-/// Why a robot is not [sent to charge](crate::Node::send_to_charge).
+/// Why a robot is not [sent to charge](crate::Turn::send_to_charge).
 // Frames carry this enum, so new variants come last.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize, thiserror::Error)]
 #[non_exhaustive]

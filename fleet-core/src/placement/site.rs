@@ -7,7 +7,7 @@ use alloc::{format, vec};
 
 use serde::{Deserialize, Serialize};
 
-use crate::invalid::{Invalid, Problem, at_most, in_range, positive};
+use crate::invalid::{Invalid, Problem, at_most, in_range, positive, refuse};
 
 /// Largest amount of a resource or of bandwidth. Sums of thousandths then fit into 64 bits.
 const AMOUNT: f64 = 1e9;
@@ -41,7 +41,7 @@ impl Site {
             .filter(|machine| machine.tier == Tier::Robot)
             .count();
         if robots == 0 {
-            return Err(Invalid::new("machines", Problem::Other("must include a robot")));
+            return refuse("machines", "must include a robot");
         }
         at_most("machines (robots)", robots, Site::MAX_ROBOTS)?;
         at_most(
@@ -313,7 +313,7 @@ impl Component {
         if self.safety == Safety::Critical && !is_on_each_robot && self.replicas != Some(0) {
             let problem =
                 "critical components run on each robot: add robot to `tiers`, and remove `replicas`";
-            return Err(Invalid::new("safety", Problem::Other(problem)));
+            return refuse("safety", problem);
         }
         Ok(())
     }

@@ -10,7 +10,7 @@
 //! 3. The robot claims these slots at all witnesses. A witness grants all or none, and stores its grant first.
 //! 4. The grants of a majority are a lease, on the [terms](crate::ledger::LeaseTerms) of tasks.
 //! 5. With each grant a witness stores that the robot may be inside. That outlasts the lease. It ends when the robot
-//!    reports that it is outside, or when a person [frees](crate::Node::free_resources) the resource.
+//!    reports that it is outside, or when a person [frees](crate::Turn::free_resources) the resource.
 //!
 //! # Why the promises hold
 //! - **R1**, never more holders than capacity. Two majorities share a witness, and a witness grants a slot to one
@@ -174,7 +174,7 @@ pub enum Move {
     Forbidden(String),
 }
 
-/// Why a node does not [free](crate::Node::free_resources) a resource.
+/// Why a node does not [free](crate::Turn::free_resources) a resource.
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
 #[non_exhaustive]
 pub enum FreeError {

@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 use serde::{Deserialize, Serialize};
 
 use crate::ability::{Abilities, Ability};
-use crate::invalid::{Invalid, Problem, at_most, in_range};
+use crate::invalid::{Invalid, Problem, at_most, in_range, refuse};
 use crate::place::{Place, Point};
 use crate::robot::Robot;
 
@@ -153,24 +153,23 @@ impl Resource {
     }
 
     fn check(&self) -> Result<(), Invalid> {
-        let wrong = |field: &str, problem| Err(Invalid::new(field, Problem::Other(problem)));
         check_name("name", &self.name)?;
         in_range("capacity", self.capacity.into(), 1.0, MAX_CAPACITY.into())?;
         if self.kind == Kind::Charger && (self.stops.len(), self.regions.len(), self.capacity) != (1, 0, 1) {
-            return wrong(
+            return refuse(
                 "stops",
                 "a charger has one stop, no regions and a capacity of 1: name each charger",
             );
         }
         if self.regions.is_empty() && self.stops.is_empty() {
-            return wrong("regions", "give regions or stops");
+            return refuse("regions", "give regions or stops");
         }
         for (k, Region { min, max }) in self.regions.iter().enumerate() {
             let field = format!("regions[{k}]");
             let corners = Place::Point(*min).check().and(Place::Point(*max).check());
             corners.map_err(|invalid| invalid.within(&field))?;
             if min.x() >= max.x() || min.y() >= max.y() {
-                return wrong(&field, "must have an area");
+                return refuse(&field, "must have an area");
             }
         }
         for (k, stop) in self.stops.iter().enumerate() {
@@ -199,8 +198,10 @@ pub fn check(resources: &[Resource]) -> Result<(), Invalid> {
         }
     }
     if postcard::to_allocvec(resources).is_ok_and(|bytes| bytes.len() > MAX_BYTES) {
-        let problem = Problem::Other("take more than 32 KiB: give fewer regions, stops or users");
-        return Err(Invalid::new("resources", problem));
+        return refuse(
+            "resources",
+            "take more than 32 KiB: give fewer regions, stops or users",
+        );
     }
     Ok(())
 }

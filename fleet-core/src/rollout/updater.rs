@@ -7,7 +7,7 @@ use super::message::{Activity, ERROR, Order, Status, Target};
 use super::plan::{Artefact, NAME, check_version};
 use crate::invalid::{Invalid, at_most};
 use crate::planted::{self, Bug};
-use crate::time::Time;
+use crate::time::{Repeat, Time};
 
 /// What a robot's program says about itself.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
@@ -82,7 +82,7 @@ pub(crate) struct Updater {
     has_failed: bool,
     error: String,
     sent: Status,
-    next_status: Time,
+    next_status: Repeat,
 }
 
 impl Updater {
@@ -192,7 +192,7 @@ impl Updater {
     }
 
     pub(crate) const fn next_timeout(&self) -> Time {
-        self.next_status
+        self.next_status.next()
     }
 
     /// The status, if `period` has passed or the leader waits for the change.
@@ -209,10 +209,10 @@ impl Updater {
             self.sent.activity,
             self.sent.healthy_for.is_some(),
         );
-        if now < self.next_status && (ticket, activity, self.healthy_since.is_some()) == sent {
+        if !self.next_status.has_come(now) && (ticket, activity, self.healthy_since.is_some()) == sent {
             return None;
         }
-        self.next_status = now + period;
+        self.next_status = Repeat::at(now + period);
         self.sent = Status {
             boot,
             sequence: self.sent.sequence + 1,

@@ -54,10 +54,7 @@ impl Sim {
         observer: &mut dyn Observer,
         calls: impl FnOnce(&mut Turn<'_>) -> R,
     ) -> Option<R> {
-        let slot = *self.index.get(&id)?;
-        self.with(slot, observer, |node, now, travel| {
-            calls(&mut node.turn(now, travel))
-        })
+        self.turn(*self.index.get(&id)?, observer, calls)
     }
 
     fn change_programs(&mut self, change: impl Fn(&mut Program)) -> Result<(), SetupError> {

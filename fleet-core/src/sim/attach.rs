@@ -54,7 +54,7 @@ impl Sim {
 
     /// Returns the same as [`hardware`](Self::hardware), to cause faults. Leave the body's commands to the robot loop.
     pub fn hardware_mut<H: Hardware>(&mut self, robot: RobotId) -> Option<(&mut H, Option<&mut H::Body>)> {
-        let body = self.slots[*self.index.get(&robot.node())?].body.as_mut()?;
+        let body = self.body_mut(robot)?;
         let external: &mut dyn Any = body.external.as_deref_mut()?;
         let Attached { hardware, executor } = external.downcast_mut::<Attached<H>>()?;
         Some((hardware, executor.as_mut().map(Executor::body_mut)))
@@ -74,11 +74,14 @@ impl Sim {
         self.slots[*self.index.get(&robot.node())?].body.as_ref()
     }
 
+    pub(super) fn body_mut(&mut self, robot: RobotId) -> Option<&mut Piloted> {
+        self.slots[*self.index.get(&robot.node())?].body.as_mut()
+    }
+
     pub(super) fn tick(&mut self, slot: usize, observer: &mut dyn Observer) {
         self.agenda.enter(self.now + TICK, SimEvent::Tick(slot));
         let doing = |sim: &Sim| sim.slots[slot].body.as_ref().map(|body| body.doing());
-        let runs = |sim: &Sim| sim.slots[slot].up && sim.slots[slot].asleep.is_none();
-        if runs(self) {
+        if self.slots[slot].runs() {
             let before = doing(self);
             self.step_body(slot, observer);
             if doing(self) != before {
@@ -87,7 +90,7 @@ impl Sim {
             // The journal is durable before a command reaches the machine.
             self.perform(slot, observer);
         }
-        let (runs, place) = (runs(self), &mut self.slots[slot]);
+        let (runs, place) = (self.slots[slot].runs(), &mut self.slots[slot]);
         let (node, body) = (runs.then_some(&place.node), place.body.as_mut());
         if body.is_some_and(|body| body.advance_hardware(self.now, node)) {
             self.show(slot, observer);

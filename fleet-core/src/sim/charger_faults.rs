@@ -50,8 +50,7 @@ impl Sim {
     /// If `level` is not from 0 to 1.
     pub fn limit_battery(&mut self, robot: RobotId, level: f64) -> Result<(), Invalid> {
         let level = in_range("level", level, 0.0, 1.0)?;
-        let slot = self.index.get(&robot.node());
-        if let Some(body) = slot.and_then(|slot| self.slots[*slot].body.as_mut()) {
+        if let Some(body) = self.body_mut(robot) {
             body.charger_faults.limit = (level < 1.0).then_some(level);
         }
         Ok(())

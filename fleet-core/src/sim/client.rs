@@ -7,11 +7,11 @@ use super::happening::{Happening, Observer};
 use super::mishap::Wish;
 use super::submissions::Submission;
 use super::world::{Sim, SimEvent};
+use crate::coordinator::SubmitError;
 use crate::ids::{NodeId, TaskId};
 use crate::ledger::TaskRecord;
 use crate::node::Node;
 use crate::node::turn::Turn;
-use crate::strategy::SubmitError;
 use crate::task::Task;
 
 /// How long they wait for an acknowledgement before they submit again, elsewhere.
@@ -47,14 +47,7 @@ impl Sim {
         submission.tries += 1;
         let (content, tries, taken_before) = (submission.task.clone(), submission.tries, submission.taken);
         let witness = self.witnesses[(tries as usize - 1) % self.witnesses.len()];
-        let awake = self.slots[witness].asleep.is_none();
-        let taken = awake
-            .then(|| {
-                self.with(witness, observer, |node, now, travel| {
-                    node.submit(now, content, travel)
-                })
-            })
-            .flatten();
+        let taken = self.turn(witness, observer, |turn| turn.submit(content));
         let final_error = |error: &SubmitError| match error {
             SubmitError::NotReady => false,
             SubmitError::After(_) => self.witnesses.len() == 1 || tries > TRIES,
@@ -109,9 +102,7 @@ impl Sim {
     ) -> Option<R> {
         let mut witnesses = self.witnesses.iter().copied();
         let witness = witnesses.find(|slot| self.slots[*slot].node.id() == id)?;
-        self.with(witness, observer, |node, now, travel| {
-            calls(&mut node.turn(now, travel))
-        })
+        self.turn(witness, observer, calls)
     }
 
     /// Gives an order now, as a [`Command`](super::Command) of the setup does. The `observer` learns when a witness
@@ -119,14 +110,11 @@ impl Sim {
     pub fn command(&mut self, what: Wish, observer: &mut dyn Observer) {
         for k in 0..self.witnesses.len() {
             let witness = self.witnesses[k];
-            if self.slots[witness].asleep.is_some() {
-                continue;
-            }
             let taken = self.with(witness, observer, |node, now, travel| match what {
-                Wish::Cancel(task) => node.cancel(now, task, travel).is_ok(),
-                Wish::Pause(task, paused) => node.pause(now, task, paused, travel).is_ok(),
-                Wish::Reopen(task) => node.reopen(now, task, travel).is_ok_and(|reopened| reopened),
-                Wish::Drain(robot, drain) => node.drain(now, robot, drain, travel).is_ok(),
+                Wish::Cancel(task) => node.turn(now, travel).cancel(task).is_ok(),
+                Wish::Pause(task, paused) => node.turn(now, travel).pause(task, paused).is_ok(),
+                Wish::Reopen(task) => node.turn(now, travel).reopen(task).is_ok_and(|reopened| reopened),
+                Wish::Drain(robot, drain) => node.turn(now, travel).drain(robot, drain).is_ok(),
                 Wish::Strategy(strategy) => {
                     node.set_strategy(now, strategy, travel);
                     true

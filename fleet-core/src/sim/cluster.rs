@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::agenda::Agenda;
-use super::{Clock, Network};
+use super::{Clock, Faults, Network};
 use crate::ids::NodeId;
 use crate::node::Node;
 use crate::node::turn::Turn;
@@ -12,6 +12,7 @@ use crate::time::Time;
 use crate::transport::{Destination, Outgoing};
 use crate::travel::Euclidean;
 
+#[derive(Default)]
 pub(super) struct Machine {
     pub(super) id: NodeId,
     pub(super) clock: Clock,
@@ -39,11 +40,8 @@ impl Cluster {
         let machine = |(id, clock)| Machine {
             id: NodeId::from_u128(id),
             clock,
-            node: None,
-            journal: Vec::new(),
-            boot: 0,
-            fuse: None,
             wake: Time::NEVER,
+            ..Machine::default()
         };
         let machines: Vec<Machine> = (1..).zip(clocks).map(machine).collect();
         machines.iter().for_each(|machine| network.join(machine.id));
@@ -57,6 +55,12 @@ impl Cluster {
         }
     }
 
+    /// From now on the network is good, and no machine is about to crash.
+    pub(super) fn begin_calm(&mut self) {
+        self.network.set_faults(Faults::default());
+        self.machines.iter_mut().for_each(|machine| machine.fuse = None);
+    }
+
     pub(super) fn node(&self, at: usize) -> Option<&Node> {
         self.machines[at].node.as_ref()
     }
@@ -65,12 +69,8 @@ impl Cluster {
     pub(super) fn call<R>(&mut self, at: usize, call: impl FnOnce(&mut Turn<'_>) -> R) -> Option<R> {
         let machine = &mut self.machines[at];
         machine.wake = Time::NEVER;
-        let result = call(
-            &mut machine
-                .node
-                .as_mut()?
-                .turn(machine.clock.show(self.now), &mut Euclidean),
-        );
+        let now = machine.clock.show(self.now);
+        let result = call(&mut machine.node.as_mut()?.turn(now, &mut Euclidean));
         while let Some(output) = self.machines[at].next_output() {
             match output {
                 Output::Store(entry) => self.machines[at].journal.push(entry.encode()),

@@ -66,7 +66,12 @@ impl Random {
         Duration::from_secs_f64(self.corner(min, max))
     }
 
-    fn moment(&mut self, min: f64, max: f64) -> Time {
+    /// One of the `items`, which must not be empty.
+    pub(super) fn pick<T: Copy>(&mut self, items: &[T]) -> T {
+        items[self.below(items.len() as u32) as usize]
+    }
+
+    pub(super) fn moment(&mut self, min: f64, max: f64) -> Time {
         time(self.between(min, max))
     }
 
@@ -214,23 +219,16 @@ impl Storm {
             spec.assurance = Assurance::Exclusive;
             self.tasks[*k] = (at, Task::new(spec).expect("valid"));
         }
-        self.commands.push(Command {
-            at: self.calm() + Duration::from_secs(60 * u64::from(self.scale.tasks)),
-            what: Wish::Cancel(ids[0]),
-        });
+        let end = self.calm() + Duration::from_secs(60 * u64::from(self.scale.tasks));
+        self.add_command(end, Wish::Cancel(ids[0]));
     }
 
     fn partition(&self, random: &mut Random) -> Partition {
         let from = random.between(0.0, LAST);
         let cut = random.corner(0.0, 1.0);
-        let nodes = self.nodes().into_iter().filter(|_| random.chance(cut)).collect();
+        let nodes = Vec::from_iter(self.nodes().into_iter().filter(|_| random.chance(cut)));
         let until = from + random.corner(0.5, 40.0);
-        Partition {
-            from: time(from),
-            until: time(until),
-            nodes,
-            direction: direction(random),
-        }
+        Partition::new(time(from)..time(until), nodes, direction(random))
     }
 
     /// Where robots talk to each other: who hears whom, links that fade, and a time in which the fleet is in two or three
@@ -262,11 +260,8 @@ impl Storm {
             } else {
                 2
             };
-            let strategy = all[random.below(count) as usize];
-            self.commands.push(Command {
-                at: random.moment(0.0, CALM),
-                what: Wish::Strategy(strategy),
-            });
+            let strategy = random.pick(&all[..count]);
+            self.add_command(random.moment(0.0, CALM), Wish::Strategy(strategy));
         }
         if random.chance(0.5) {
             let (from, parts) = (random.between(0.0, LAST), 2 + random.below(2));
@@ -274,15 +269,9 @@ impl Storm {
             let seats: Vec<u32> = self.nodes().iter().map(|_| random.below(parts)).collect();
             for part in 1..parts {
                 let nodes = self.nodes().into_iter().zip(&seats);
-                self.partitions.push(Partition {
-                    from: time(from),
-                    until: time(until),
-                    nodes: nodes
-                        .filter(|(_, seat)| **seat == part)
-                        .map(|(node, _)| node)
-                        .collect(),
-                    direction: Direction::Both,
-                });
+                let nodes = nodes.filter(|(_, seat)| **seat == part).map(|(node, _)| node);
+                self.partitions
+                    .push(Partition::new(time(from)..time(until), nodes, Direction::Both));
             }
         }
     }
@@ -293,35 +282,23 @@ impl Storm {
             let robot = 1 + random.below(self.scale.robots);
             let stays = robot == 1 || self.config.witnesses.contains(&robot_id(robot).node());
             let repair = (stays || random.chance(0.6)).then(|| random.span(0.05, MENDED - LAST));
-            self.breakdowns.push(Breakdown {
-                robot: robot_id(robot),
-                at: random.moment(0.0, LAST),
-                repair,
-            });
+            let (robot, at) = (robot_id(robot), random.moment(0.0, LAST));
+            // A robot that is a witness has a journal, and keeps it.
+            if self.config.witnesses.contains(&robot.node()) {
+                self.add_mishap(robot.node(), at, Trouble::crash(repair));
+            } else {
+                self.breakdowns.push(Breakdown { robot, at, repair });
+            }
         }
-        // A robot that is a witness has a journal, and keeps it.
-        let witnesses = &self.config.witnesses;
-        let breakdowns = std::mem::take(&mut self.breakdowns);
-        let is_witness = |breakdown: &Breakdown| witnesses.contains(&breakdown.robot.node());
-        let (kept, others): (Vec<_>, Vec<_>) = breakdowns.into_iter().partition(is_witness);
-        self.mishaps.extend(kept.iter().map(|breakdown| Mishap {
-            node: breakdown.robot.node(),
-            at: breakdown.at,
-            what: Trouble::Crash {
-                restart: breakdown.repair,
-                memory: true,
-            },
-        }));
-        self.breakdowns = others;
     }
 
     /// Witnesses die and come back, with their journals; one of them, if it is not the only one, also without.
     fn draw_witnesses_troubles(&mut self, random: &mut Random) {
         let witnesses = self.config.witnesses.clone();
-        let forgetful = witnesses[random.below(witnesses.len() as u32) as usize];
+        let forgetful = random.pick(&witnesses);
         let mut forgets_from = 0.0;
         for _ in 0..random.below(2 * self.scale.witnesses) {
-            let node = witnesses[random.below(witnesses.len() as u32) as usize];
+            let node = random.pick(&witnesses);
             let at = random.between(0.0, LAST);
             let restart = random.span(0.05, MENDED - LAST);
             let forgets = node == forgetful && witnesses.len() > 1 && random.chance(0.5) && at > forgets_from;
@@ -338,8 +315,7 @@ impl Storm {
             if forgets {
                 forgets_from = at;
             }
-            let at = time(at);
-            self.mishaps.push(Mishap { node, at, what });
+            self.add_mishap(node, time(at), what);
         }
         // Only a surviving core goes on, sometimes: a minority of the witnesses never comes back.
         let minority = (witnesses.len() - 1) / 2;
@@ -348,13 +324,9 @@ impl Storm {
             for k in 0..minority {
                 let node = witnesses[(first + k) % witnesses.len()];
                 let at = random.moment(MENDED + 2.0, CALM);
-                let what = Trouble::Crash {
-                    restart: None,
-                    memory: true,
-                };
                 // One that has forgotten may still be asking the others what they know.
                 if node == forgetful || !self.forgets() {
-                    self.mishaps.push(Mishap { node, at, what });
+                    self.add_mishap(node, at, Trouble::crash(None));
                 }
             }
         }
@@ -368,11 +340,8 @@ impl Storm {
     fn draw_pauses(&mut self, random: &mut Random) {
         let nodes = self.nodes();
         for _ in 0..random.below(4) {
-            self.mishaps.push(Mishap {
-                node: nodes[random.below(nodes.len() as u32) as usize],
-                at: random.moment(0.0, LAST),
-                what: Trouble::Pause(random.span(0.1, 15.0)),
-            });
+            let (node, at) = (random.pick(&nodes), random.moment(0.0, LAST));
+            self.add_mishap(node, at, Trouble::Pause(random.span(0.1, 15.0)));
         }
     }
 
@@ -382,18 +351,11 @@ impl Storm {
         for _ in 0..random.below(4) {
             let node = robot_id(1 + random.below(self.scale.robots)).node();
             let (at, pause) = (random.between(0.0, LAST), random.corner(0.0, lease));
-            self.mishaps.push(Mishap {
-                node,
-                at: time(at),
-                what: Trouble::Pause(Duration::from_secs_f64(pause)),
-            });
+            self.add_mishap(node, time(at), Trouble::Pause(Duration::from_secs_f64(pause)));
             let from = at + pause / 2.0;
-            self.partitions.push(Partition {
-                from: time(from),
-                until: time(from + random.corner(2.0, 40.0)),
-                nodes: [node].into(),
-                direction: direction(random),
-            });
+            let during = time(from)..time(from + random.corner(2.0, 40.0));
+            self.partitions
+                .push(Partition::new(during, [node], direction(random)));
         }
     }
 
@@ -404,30 +366,15 @@ impl Storm {
             let task = task_id(1 + random.below(self.scale.tasks));
             let robot = robot_id(1 + random.below(self.scale.robots));
             match random.below(4) {
-                0 | 1 => self.commands.push(Command {
-                    at,
-                    what: Wish::Cancel(task),
-                }),
+                0 | 1 => self.add_command(at, Wish::Cancel(task)),
                 2 => {
-                    self.commands.push(Command {
-                        at,
-                        what: Wish::Pause(task, true),
-                    });
-                    self.commands.push(Command {
-                        at: later,
-                        what: Wish::Pause(task, false),
-                    });
+                    self.add_command(at, Wish::Pause(task, true));
+                    self.add_command(later, Wish::Pause(task, false));
                 }
                 _ => {
-                    let drain = [Drain::Finish, Drain::Reassign, Drain::Cancel][random.below(3) as usize];
-                    self.commands.push(Command {
-                        at,
-                        what: Wish::Drain(robot, Some(drain)),
-                    });
-                    self.commands.push(Command {
-                        at: later,
-                        what: Wish::Drain(robot, None),
-                    });
+                    let drain = random.pick(&[Drain::Finish, Drain::Reassign, Drain::Cancel]);
+                    self.add_command(at, Wish::Drain(robot, Some(drain)));
+                    self.add_command(later, Wish::Drain(robot, None));
                 }
             }
         }
@@ -435,10 +382,9 @@ impl Storm {
         for (_, task) in &self.tasks {
             if task.on_loss() == OnLoss::Ask {
                 for again in 1..=4 {
-                    self.commands.push(Command {
-                        at: self.calm() + Duration::from_secs(20 * again),
-                        what: Wish::Reopen(task.id()),
-                    });
+                    let at = self.calm() + Duration::from_secs(20 * again);
+                    let what = Wish::Reopen(task.id());
+                    self.commands.push(Command { at, what });
                 }
             }
         }

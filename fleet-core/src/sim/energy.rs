@@ -4,7 +4,7 @@
 
 use std::time::Duration;
 
-use super::draw::{Random, time};
+use super::draw::Random;
 use super::happening::{Doing, Observer};
 use super::invariants::Violation;
 use super::slot::Slot;
@@ -12,7 +12,7 @@ use super::storm::{LAST, MENDED, Storm};
 use super::world::{Sim, SimEvent};
 use crate::config::Config;
 use crate::schedule::Reach;
-use crate::time::Time;
+use crate::time::{Repeat, Time};
 use crate::travel::Euclidean;
 
 /// Keeps these draws apart from those of the storm itself.
@@ -37,8 +37,8 @@ impl Sim {
         }
         let mut random = Random::new(storm.seed ^ STREAM);
         for _ in 0..random.below(4) {
-            let robot = self.robots[random.below(self.robots.len() as u32) as usize];
-            let from = time(random.between(0.0, LAST));
+            let robot = random.pick(&self.robots);
+            let from = random.moment(0.0, LAST);
             for (at, fails) in [(from, true), (from + random.span(0.05, MENDED - LAST), false)] {
                 self.agenda.enter(at, SimEvent::Safety { robot, fails });
             }
@@ -50,7 +50,7 @@ impl Sim {
         if let Some(body) = &mut self.slots[robot].body {
             body.set_unsafe(self.now, fails);
         }
-        if self.slots[robot].up && self.slots[robot].asleep.is_none() {
+        if self.slots[robot].runs() {
             self.step_body(robot, observer);
             self.show(robot, observer);
             self.with(robot, observer, |_, _, _| ());
@@ -62,7 +62,7 @@ impl Sim {
 pub(super) struct Checks {
     /// By the places of the simulation.
     accounts: Vec<Option<Account>>,
-    next_look: Time,
+    next_look: Repeat,
     has_charged: bool,
     has_excused: bool,
     pub(super) violation: Option<Violation>,
@@ -81,10 +81,7 @@ struct Account {
 impl Checks {
     pub(super) fn look(&mut self, sim: &Sim) {
         let now = sim.now();
-        let is_due = now >= self.next_look;
-        if is_due {
-            self.next_look = now + LOOK;
-        }
+        let is_due = self.next_look.is_due(now, LOOK);
         self.accounts.resize(sim.slots.len(), None);
         for (k, place) in sim.slots.iter().enumerate() {
             let Some(body) = &place.body else { continue };
@@ -102,11 +99,9 @@ impl Checks {
     /// What the storm has put to the test, by name.
     pub(super) fn coverage(&self, sim: &Sim) -> impl Iterator<Item = &'static str> {
         let mut bodies = sim.slots.iter().filter_map(|place| place.body.as_ref());
+        let was_stopped = bodies.any(|body| body.was_stopped_for_safety());
         let counts = [
-            (
-                bodies.any(|body| body.was_stopped_for_safety()),
-                COVERED_ENERGY[0],
-            ),
+            (was_stopped, COVERED_ENERGY[0]),
             (self.has_charged, COVERED_ENERGY[1]),
             (self.has_excused, "battery: ran empty outside B4"),
         ];

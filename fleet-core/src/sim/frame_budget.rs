@@ -12,6 +12,7 @@ use crate::sorted::SortedSet;
 use crate::time::Time;
 use crate::wire;
 
+#[derive(Default)]
 pub(super) struct FrameBudget {
     frames: u64,
     /// How often a task was for sale again: a node saw it opened again, or nobody took it.
@@ -44,16 +45,12 @@ impl FrameBudget {
         let per_second =
             (robots * witnesses * 3.0 + witnesses * witnesses * 4.0 + nodes * nodes * 4.0) * pace;
         FrameBudget {
-            frames: 0,
-            again: 0,
             per_second,
             per_auction: robots * 40.0 * witnesses + 60.0 * witnesses * witnesses + nodes * nodes * 4.0,
-            choosers: SortedSet::new(),
             per_chooser,
             allowed: per_second,
-            looked: Time::ZERO,
             longest: config.limits.frame,
-            too_long: None,
+            ..FrameBudget::default()
         }
     }
 

@@ -1,9 +1,10 @@
 //! What a simulation tells those who watch it.
 
-use std::hash::{Hash, Hasher};
+use std::hash::Hash;
 use std::sync::Arc;
 
 use super::mishap::{Trouble, Wish};
+use crate::domain::fingerprint::Fingerprint;
 use crate::ids::{NodeId, RobotId, TaskId};
 use crate::output::Event;
 use crate::place::{Point, Pose};
@@ -129,74 +130,8 @@ impl Observer for () {
     fn observe(&mut self, _now: Time, _happening: &Happening<'_>) {}
 }
 
-/// A hash of the whole trace of a run. Two runs with the same fingerprint were the same, message by message. To get it,
-/// run the simulation with a `Fingerprint` as its [`Observer`].
-///
-/// The hash is FNV-1a with 64 bits, over every happening, its time and all its bytes, with integers in little-endian
-/// order.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Fingerprint(u64);
-
-impl Fingerprint {
-    /// Creates the fingerprint of an empty trace.
-    pub const fn new() -> Self {
-        Fingerprint(0xcbf2_9ce4_8422_2325)
-    }
-
-    /// Returns the fingerprint as a number.
-    pub const fn value(self) -> u64 {
-        self.0
-    }
-}
-
-impl Default for Fingerprint {
-    fn default() -> Self {
-        Self::new()
-    }
-}
-
 impl Observer for Fingerprint {
     fn observe(&mut self, now: Time, happening: &Happening<'_>) {
         (now, happening).hash(self);
-    }
-}
-
-impl Hasher for Fingerprint {
-    fn finish(&self) -> u64 {
-        self.0
-    }
-
-    fn write(&mut self, bytes: &[u8]) {
-        for byte in bytes {
-            self.0 = (self.0 ^ u64::from(*byte)).wrapping_mul(0x0000_0100_0000_01b3);
-        }
-    }
-
-    fn write_u16(&mut self, value: u16) {
-        self.write(&value.to_le_bytes());
-    }
-
-    fn write_u32(&mut self, value: u32) {
-        self.write(&value.to_le_bytes());
-    }
-
-    fn write_u64(&mut self, value: u64) {
-        self.write(&value.to_le_bytes());
-    }
-
-    fn write_u128(&mut self, value: u128) {
-        self.write(&value.to_le_bytes());
-    }
-
-    fn write_usize(&mut self, value: usize) {
-        self.write_u64(value as u64);
-    }
-
-    fn write_isize(&mut self, value: isize) {
-        self.write_u64(value as u64);
-    }
-
-    fn write_i64(&mut self, value: i64) {
-        self.write_u64(value as u64);
     }
 }

@@ -42,6 +42,16 @@ pub enum Trouble {
     },
 }
 
+impl Trouble {
+    /// A crash after which the process has its journal, if it starts again.
+    pub(super) const fn crash(restart: Option<Duration>) -> Self {
+        Trouble::Crash {
+            restart,
+            memory: true,
+        }
+    }
+}
+
 /// How a write to a journal fails.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum DiskFault {

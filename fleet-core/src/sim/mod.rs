@@ -72,10 +72,11 @@ mod urgency;
 mod waits;
 mod world;
 
+pub use crate::domain::fingerprint::Fingerprint;
 pub use body_view::BodyView;
 pub use clock::Clock;
 pub use frames::describe_frame;
-pub use happening::{Doing, Fingerprint, Happening, Observer};
+pub use happening::{Doing, Happening, Observer};
 pub use hardware::Hardware;
 pub use human_error::{Astray, Incident, Odd, Slip};
 pub use invariants::{Invariants, Violation};

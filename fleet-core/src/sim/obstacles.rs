@@ -132,8 +132,7 @@ impl Sim {
     /// Lets the battery of `robot` charge from empty to full in `time`, whatever the [`Setup`](super::Setup) says. Call this
     /// before the first step.
     pub fn set_charging_time(&mut self, robot: RobotId, time: Duration) {
-        let slot = self.index.get(&robot.node());
-        if let Some(body) = slot.and_then(|slot| self.slots[*slot].body.as_mut()) {
+        if let Some(body) = self.body_mut(robot) {
             body.set_charging_time(time);
         }
     }

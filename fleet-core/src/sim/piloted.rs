@@ -169,13 +169,9 @@ impl Piloted {
 
     /// What the body really does comes first, so that the checks would see a body that the executor forgot to halt.
     fn describe(&mut self) {
-        let Aim {
-            task,
-            standstill,
-            goal,
-            needs_charger,
-        } = self.aim();
-        let (has_goal, is_off_way) = (goal.is_some(), standstill == Some(Standstill::OffWay));
+        let aim = self.aim();
+        let (task, standstill) = (aim.task, aim.standstill);
+        let (has_goal, is_off_way) = (aim.goal.is_some(), standstill == Some(Standstill::OffWay));
         self.strays += u64::from(!std::mem::replace(&mut self.is_off_way, is_off_way) && is_off_way);
         let goes = match self.is_under_control {
             // A robot that only makes way is still idle, and one that waits for floor is still on its way.
@@ -206,10 +202,10 @@ impl Piloted {
             .occupation()
             .or(self.worked_for.map(Doing::Working))
             .unwrap_or(match task {
-                None if works && needs_charger => Doing::Charging,
+                None if works && aim.needs_charger => Doing::Charging,
                 Some(task) if goes => Doing::Travelling(task),
                 Some(task) if waits => Doing::Waiting(task),
-                None if (goes || waits) && needs_charger => Doing::ToCharger,
+                None if (goes || waits) && aim.needs_charger => Doing::ToCharger,
                 None if goes => Doing::Retreating,
                 _ => Doing::Idle,
             });

@@ -22,11 +22,7 @@ impl Sim {
     /// Lets the body of `robot` drive and work as slowly as `truth` says. Its node is not told. Call this once, before the
     /// first step.
     pub fn slow_down(&mut self, robot: RobotId, truth: Arc<dyn Pricing>) {
-        if let Some(body) = self
-            .index
-            .get(&robot.node())
-            .and_then(|slot| self.slots[*slot].body.as_mut())
-        {
+        if let Some(body) = self.body_mut(robot) {
             body.slow_down(truth);
         }
     }
@@ -34,8 +30,7 @@ impl Sim {
     /// Keeps the body of `robot` from moving, as if its wheels slipped. The body takes each drive and reports no fault, so
     /// only its pose shows the trouble. Call this before the first step.
     pub fn immobilise(&mut self, robot: RobotId) {
-        let slot = self.index.get(&robot.node());
-        if let Some(body) = slot.and_then(|slot| self.slots[*slot].body.as_mut()) {
+        if let Some(body) = self.body_mut(robot) {
             body.immobilise();
         }
     }

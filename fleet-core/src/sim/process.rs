@@ -11,6 +11,7 @@ use super::world::{Sim, SimEvent};
 use crate::ids::NodeId;
 use crate::message::KINDS;
 use crate::node::Node;
+use crate::node::turn::Turn;
 use crate::output::{Event, Output};
 use crate::planted::{self, Bug};
 use crate::time::{Time, UtcTime};
@@ -32,6 +33,11 @@ impl Sim {
 
     fn time_out(&mut self, slot: usize, observer: &mut dyn Observer) {
         self.slots[slot].wake = Time::NEVER;
+        self.run_timers(slot, observer);
+    }
+
+    /// Lets a node look at its clock, and do what is due.
+    pub(super) fn run_timers(&mut self, slot: usize, observer: &mut dyn Observer) {
         self.with(slot, observer, |node, now, travel| {
             node.handle_timeout(now, travel)
         });
@@ -106,6 +112,25 @@ impl Sim {
         Some(result)
     }
 
+    /// Like [`with`](Self::with), for calls on a turn of the node.
+    pub(super) fn turn<R>(
+        &mut self,
+        slot: usize,
+        observer: &mut dyn Observer,
+        calls: impl FnOnce(&mut Turn<'_>) -> R,
+    ) -> Option<R> {
+        self.with(slot, observer, |node, now, travel| {
+            calls(&mut node.turn(now, travel))
+        })
+    }
+
+    /// Makes `calls` at each witness that takes itself for the leader, whatever comes of them.
+    pub(super) fn at_leaders<R>(&mut self, observer: &mut dyn Observer, calls: impl Fn(&mut Turn<'_>) -> R) {
+        for witness in self.witnesses.clone() {
+            self.turn(witness, observer, |turn| turn.leads().then(|| calls(turn)));
+        }
+    }
+
     /// Like [`with`](Self::with), but the node's outputs wait.
     fn call<R>(
         &mut self,
@@ -114,24 +139,17 @@ impl Sim {
         act: impl FnOnce(&mut Node, Option<&mut Piloted>, Time, &mut dyn Travel) -> R,
     ) -> Option<R> {
         let (now, travel) = (self.now, &mut *self.travel);
-        let Slot {
-            node,
-            body,
-            up,
-            clock,
-            calendar,
-            asleep,
-            ..
-        } = &mut self.slots[slot];
-        if !*up || asleep.is_some() {
+        let place = &mut self.slots[slot];
+        if !place.runs() {
             return None;
         }
+        let (node, body, clock) = (&mut place.node, &mut place.body, place.clock);
         observer.enter(node.id());
         let (shown, before) = (clock.show(now), node.work());
         // The site's clock sets all calendars: those of robots always, those of coordinators now and then.
-        let due = body.is_some() || *calendar > now || now.since(*calendar) >= Duration::from_secs(1);
-        if *clock != Clock::default() && due {
-            *calendar = now;
+        let is_old = place.calendar > now || now.since(place.calendar) >= Duration::from_secs(1);
+        if clock != Clock::default() && (body.is_some() || is_old) {
+            place.calendar = now;
             node.set_utc(shown, utc(now));
         }
         if let Some(external) = body.as_mut().and_then(|body| body.external.as_mut()) {

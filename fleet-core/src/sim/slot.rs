@@ -126,6 +126,21 @@ impl Slot {
         }
     }
 
+    /// Whether its process is up, and does not stand still.
+    pub(super) const fn runs(&self) -> bool {
+        self.up && self.asleep.is_none()
+    }
+
+    /// Whether its node takes itself for the leader at the simulated time `now`.
+    pub(super) fn leads(&self, now: Time) -> bool {
+        self.node.leads(self.clock.show(now))
+    }
+
+    /// Whether it has a body whose battery is empty.
+    pub(super) fn is_flat(&self) -> bool {
+        self.body.as_ref().is_some_and(|body| body.is_empty())
+    }
+
     pub(super) fn keep_journal(&mut self) {
         self.journal = self.journal.take().or_else(empty_journal);
     }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use super::clock::Clock;
-use super::mishap::{Command, Mishap};
+use super::mishap::{Command, Mishap, Trouble, Wish};
 use super::network::{Faults, Partition, Spike, Topology};
 use super::setup::{Arrivals, Breakdown, Setup};
 use crate::config::Config;
@@ -48,11 +48,8 @@ impl Scale {
     /// Fifty robots, three witnesses, two hundred tasks.
     pub const LARGE: Scale = Scale {
         robots: 50,
-        witnesses: 3,
         tasks: 200,
-        teams: 0,
-        among_robots: false,
-        strategy: Strategy::Centralized,
+        ..Scale::SMALL
     };
 }
 
@@ -129,6 +126,14 @@ impl Storm {
         setup.charging_time = Duration::from_secs(60);
         setup.seed = self.seed;
         setup
+    }
+
+    pub(super) fn add_mishap(&mut self, node: NodeId, at: Time, what: Trouble) {
+        self.mishaps.push(Mishap { node, at, what });
+    }
+
+    pub(super) fn add_command(&mut self, at: Time, what: Wish) {
+        self.commands.push(Command { at, what });
     }
 
     pub(super) fn nodes(&self) -> Vec<NodeId> {

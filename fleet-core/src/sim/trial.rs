@@ -48,6 +48,10 @@ impl Coverage {
     pub fn count(&mut self, name: &'static str, times: u64) {
         *self.0.entry(name).or_default() += times;
     }
+
+    pub(super) fn count_each(&mut self, names: impl IntoIterator<Item = &'static str>) {
+        names.into_iter().for_each(|name| self.count(name, 1));
+    }
 }
 
 /// All names that the [`Coverage`] of a [`Storm`] can have. Use them to list what never happened.
@@ -252,11 +256,10 @@ struct Watch<'a> {
 impl Watch<'_> {
     fn look(&mut self, sim: &Sim) -> Option<Violation> {
         self.invariants.look(sim);
-        self.resources.iter_mut().for_each(|checks| checks.look(sim));
-        let of_resources = self
-            .resources
-            .as_ref()
-            .and_then(|checks| checks.violation.as_ref());
+        let of_resources = self.resources.as_mut().and_then(|checks| {
+            checks.look(sim);
+            checks.violation.as_ref()
+        });
         self.energy.look(sim);
         let of_resources = of_resources.or(self.energy.violation.as_ref());
         self.invariants.violation().or(of_resources).cloned()
@@ -288,12 +291,11 @@ impl Watch<'_> {
     }
 
     fn count_slips(&mut self, sim: &Sim) {
-        sim.human_error_counts()
-            .for_each(|(name, count)| self.coverage.count(name, count));
-        self.energy
-            .coverage(sim)
-            .chain(sim.succession.covered.iter().copied())
-            .for_each(|name| self.coverage.count(name, 1));
+        for (name, count) in &sim.human_errors.counts {
+            self.coverage.count(name, *count);
+        }
+        self.coverage.count_each(self.energy.coverage(sim));
+        self.coverage.count_each(sim.succession.covered.iter().copied());
     }
 
     fn trouble(&self, node: crate::NodeId, what: Trouble) -> &'static str {
@@ -317,40 +319,23 @@ impl Watch<'_> {
 
     fn event(event: &Event) -> Option<&'static str> {
         Some(match event {
-            Event::Task {
-                phase: Phase::Done, ..
-            } => "task: done",
-            Event::Task {
-                phase: Phase::Cancelled,
-                ..
-            } => "task: cancelled",
-            Event::Task {
-                phase: Phase::Failed(_),
-                ..
-            } => "task: failed",
-            Event::Task {
-                reopened: Some(Reopened::RobotLost),
-                ..
-            } => "task: opened again, robot lost",
-            Event::Task {
-                reopened: Some(Reopened::Forfeited(_)),
-                ..
-            } => "task: given back",
+            Event::Task { phase, reopened, .. } => match (phase, reopened) {
+                (Phase::Done, _) => "task: done",
+                (Phase::Cancelled, _) => "task: cancelled",
+                (Phase::Failed(_), _) => "task: failed",
+                (_, Some(Reopened::RobotLost)) => "task: opened again, robot lost",
+                (_, Some(Reopened::Forfeited(_))) => "task: given back",
+                _ => return None,
+            },
             Event::Accepted(_) => "task: accepted",
             Event::Duplicated { .. } => "task: done twice, best effort",
             Event::Lost { .. } => "task: waits for a person",
-            Event::Stop {
-                why: StopReason::Lost(Forfeit::LeaseLost),
-                ..
-            } => "task: lease lost",
-            Event::Stop {
-                why: StopReason::Revoked,
-                ..
-            } => "task: revoked",
-            Event::Stop {
-                why: StopReason::Lost(Forfeit::Team),
-                ..
-            } => "task: team did not come together",
+            Event::Stop { why, .. } => match why {
+                StopReason::Lost(Forfeit::LeaseLost) => "task: lease lost",
+                StopReason::Revoked => "task: revoked",
+                StopReason::Lost(Forfeit::Team) => "task: team did not come together",
+                _ => return None,
+            },
             Event::Together(_) => "task: team is there",
             Event::Retreat { .. } => "task: retreat",
             Event::Mode { before, now } if before > now => "mode: better",
@@ -411,19 +396,11 @@ impl Observer for Watch<'_> {
                 };
                 self.coverage.count(name, 1);
             }
-            Happening::Event { event, .. } => {
-                if let Some(name) = Self::event(event) {
-                    self.coverage.count(name, 1);
-                }
-            }
+            Happening::Event { event, .. } => self.coverage.count_each(Self::event(event)),
             _ => {}
         }
-        if let Some(name) = self
-            .resources
-            .as_mut()
-            .and_then(|checks| checks.observe(now, happening))
-        {
-            self.coverage.count(name, 1);
+        if let Some(checks) = &mut self.resources {
+            self.coverage.count_each(checks.observe(now, happening));
         }
         self.invariants.observe(now, happening);
         self.observer.observe(now, happening);

@@ -54,19 +54,10 @@ impl Sim {
             body.restart(self.now);
         }
         self.network.set_up(slot, true);
-        self.notify_trouble(
-            slot,
-            Trouble::Crash {
-                restart: None,
-                memory,
-            },
-            false,
-            observer,
-        );
+        let restart = None;
+        self.notify_trouble(slot, Trouble::Crash { restart, memory }, false, observer);
         self.show(slot, observer);
-        self.with(slot, observer, |node, now, travel| {
-            node.handle_timeout(now, travel)
-        });
+        self.run_timers(slot, observer);
     }
 
     fn pause(&mut self, slot: usize, what: Trouble, span: Duration, observer: &mut dyn Observer) {
@@ -94,9 +85,7 @@ impl Sim {
             self.step_body(slot, observer);
         }
         self.show(slot, observer);
-        self.with(slot, observer, |node, now, travel| {
-            node.handle_timeout(now, travel)
-        });
+        self.run_timers(slot, observer);
         for (from, frame) in waiting {
             self.deliver(from, slot, &frame, observer);
         }

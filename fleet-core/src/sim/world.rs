@@ -151,39 +151,20 @@ impl Sim {
     /// If a value of the setup is invalid.
     pub fn new(setup: Setup) -> Result<Self, SetupError> {
         setup.check()?;
-        let Setup {
-            config,
-            travel,
-            robots,
-            arrivals,
-            topology,
-            places,
-            faults,
-            sites,
-            partitions,
-            spikes,
-            lose,
-            breakdowns,
-            mishaps,
-            commands,
-            clocks,
-            charging_time,
-            seed,
-        } = setup;
         let mut sim = Sim {
             now: Time::ZERO,
-            slots: Vec::with_capacity(robots.len() + 1),
+            slots: Vec::with_capacity(setup.robots.len() + 1),
             index: SortedMap::new(),
             witnesses: Vec::new(),
             robots: Vec::new(),
-            network: Network::new(faults, topology, seed)
-                .with_sites(sites)
-                .with_spikes(spikes)
-                .with_lost(lose),
-            places,
+            network: Network::new(setup.faults, setup.topology, setup.seed)
+                .with_sites(setup.sites)
+                .with_spikes(setup.spikes)
+                .with_lost(setup.lose),
+            places: setup.places,
             agenda: Agenda::new(),
-            travel,
-            config,
+            travel: setup.travel,
+            config: setup.config,
             coming: VecDeque::new(),
             client: Client::default(),
             operator: Operator::default(),
@@ -191,21 +172,21 @@ impl Sim {
             pool: false,
             live: SortedSet::new(),
             human_errors: HumanErrors::default(),
-            floor: super::movement::Bodies::new(seed),
+            floor: super::movement::Bodies::new(setup.seed),
             succession: super::succession::State::default(),
             channel: None,
         };
-        let bodies: SortedSet<NodeId> = robots.iter().map(|robot| robot.id().node()).collect();
+        let bodies: SortedSet<NodeId> = setup.robots.iter().map(|robot| robot.id().node()).collect();
         for witness in sim.config.witnesses.clone() {
             if !bodies.contains(&witness) {
                 let node = Node::coordinator(sim.config.clone(), witness, 1)?;
-                sim.add(node, None, &clocks);
+                sim.add(node, None, &setup.clocks);
             }
         }
-        for robot in robots {
-            let body = Piloted::new(&robot, charging_time, &sim.config);
+        for robot in setup.robots {
+            let body = Piloted::new(&robot, setup.charging_time, &sim.config);
             let node = Node::robot(sim.config.clone(), robot, 1)?;
-            sim.add(node, Some(body), &clocks);
+            sim.add(node, Some(body), &setup.clocks);
         }
         sim.witnesses = sim
             .config
@@ -213,8 +194,8 @@ impl Sim {
             .iter()
             .map(|witness| sim.index[witness])
             .collect();
-        sim.plan_arrivals(arrivals);
-        for Breakdown { robot, at, repair } in breakdowns {
+        sim.plan_arrivals(setup.arrivals);
+        for Breakdown { robot, at, repair } in setup.breakdowns {
             let what = Trouble::Crash {
                 restart: repair,
                 memory: false,
@@ -222,14 +203,16 @@ impl Sim {
             let slot = sim.index[&robot.node()];
             sim.agenda.enter(at, SimEvent::Trouble { slot, what });
         }
-        for Mishap { node, at, what } in mishaps {
+        for Mishap { node, at, what } in setup.mishaps {
             let slot = sim.index[&node];
             sim.agenda.enter(at, SimEvent::Trouble { slot, what });
         }
-        for Command { at, what } in commands {
+        for Command { at, what } in setup.commands {
             sim.agenda.enter(at, SimEvent::Command(what));
         }
-        partitions.into_iter().for_each(|cut| sim.add_partition(cut));
+        for cut in setup.partitions {
+            sim.add_partition(cut);
+        }
         Ok(sim)
     }
 

@@ -9,6 +9,7 @@ use crate::ids::NodeId;
 use crate::ledger::{DocumentChange, Entry};
 use crate::output::Event;
 use crate::planted::{self, Bug};
+use crate::time::Repeat;
 
 pub(super) fn is_own(name: &str) -> bool {
     OWN.iter().any(|names| names.contains(&name))
@@ -29,7 +30,7 @@ impl Store {
         {
             return;
         }
-        self.next_beat.get_or_insert(cx.now.time);
+        self.next_beat.get_or_insert(Repeat::at(cx.now.time));
         let is_commit = matches!(change, DocumentChange::Committed(_));
         if is_commit || !planted::is(Bug::VoteNotStored) {
             cx.out.store(Entry::Document {
@@ -39,7 +40,7 @@ impl Store {
         }
         if name == HALTS {
             // The summary confirms the halt.
-            self.next_beat = Some(cx.now.time);
+            self.next_beat = Some(Repeat::at(cx.now.time));
         }
         if is_commit {
             self.sharing.has_changed |= name.starts_with(SHARED);

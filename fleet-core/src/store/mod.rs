@@ -24,7 +24,7 @@ use crate::epoch::Epoch;
 use crate::ids::NodeId;
 use crate::ledger::{DocumentChange, Entry};
 use crate::sorted::SortedMap;
-use crate::time::Time;
+use crate::time::{Repeat, Time};
 use register::{Marks, Register};
 
 pub use crate::document_limits::{MAX_DOCUMENTS, MAX_NAME, MAX_VALUE, WriteError};
@@ -131,7 +131,7 @@ pub(crate) struct Store {
     peers: sync::Peers,
     sharing: share::Sharing,
     /// `None` until the fleet uses the store, and at robots.
-    next_beat: Option<Time>,
+    next_beat: Option<Repeat>,
     /// Whether the application has yet to hear of the documents from the journal.
     is_recovered: bool,
 }
@@ -142,7 +142,7 @@ impl Store {
         for entry in entries.extract_if(.., |entry| matches!(entry, Entry::Document { .. })) {
             if let Entry::Document { name, change } = entry {
                 self.registers.entry(name).or_default().merge(&change);
-                (self.next_beat, self.is_recovered) = (Some(Time::ZERO), true);
+                (self.next_beat, self.is_recovered) = (Some(Repeat::default()), true);
             }
         }
     }
@@ -169,7 +169,8 @@ impl Store {
     }
 
     pub(crate) fn next_timeout(&self) -> Option<Time> {
-        self.next_beat.into_iter().chain(self.writes.next_timeout()).min()
+        let beat = self.next_beat.map(Repeat::next);
+        beat.into_iter().chain(self.writes.next_timeout()).min()
     }
 
     pub(crate) fn handle(&mut self, host: Host, from: NodeId, message: StoreMessage, cx: &mut Context<'_>) {
@@ -206,9 +207,10 @@ impl Store {
             self.registers.keys().for_each(|name| self.announce(name, cx));
             self.sharing.has_changed = true;
         }
-        if self.next_beat.is_some_and(|at| at <= cx.now.time) {
-            self.next_beat = host.is_witness.then(|| cx.now.time + cx.config.heartbeat);
+        if self.next_beat.is_some_and(|beat| beat.has_come(cx.now.time)) {
+            self.next_beat = None;
             if host.is_witness {
+                self.next_beat = Some(Repeat::at(cx.now.time + cx.config.heartbeat));
                 self.send_summary(host, cx);
                 self.offer(cx);
                 self.finish_abandoned(cx);

@@ -8,7 +8,7 @@ use crate::context::Context;
 use crate::ids::{NodeId, RobotId};
 use crate::ledger::{DocumentChange, Stamp};
 use crate::sorted::SortedMap;
-use crate::time::Time;
+use crate::time::Repeat;
 use crate::transport::{Class, Destination};
 
 /// Heartbeats between two reports of a robot that lacks nothing.
@@ -21,8 +21,8 @@ pub(super) struct Sharing {
     pub(super) has_changed: bool,
     /// At a witness: for each document, the version that each robot has reported.
     versions: SortedMap<String, SortedMap<RobotId, u64>>,
-    next_request: Time,
-    next_report: Time,
+    next_request: Repeat,
+    next_report: Repeat,
 }
 
 impl Store {
@@ -56,13 +56,13 @@ impl Store {
             self.offer(cx);
         }
         if has_changed && host.is_robot {
-            self.sharing.next_request = cx.now.time;
+            self.sharing.next_request = Repeat::at(cx.now.time);
             self.report(cx);
         }
     }
 
     fn report(&mut self, cx: &mut Context<'_>) {
-        self.sharing.next_report = cx.now.time + cx.config.heartbeat * REPORT;
+        self.sharing.next_report = Repeat::at(cx.now.time + cx.config.heartbeat * REPORT);
         send_to_witnesses(&StoreMessage::Holds(self.stamps()), cx);
     }
 
@@ -70,11 +70,10 @@ impl Store {
         let lacks = offered
             .iter()
             .any(|(name, stamp)| *stamp > self.marks(name).committed);
-        if self.sharing.next_report <= cx.now.time {
+        if self.sharing.next_report.has_come(cx.now.time) {
             self.report(cx);
-        } else if lacks && self.sharing.next_request <= cx.now.time {
+        } else if lacks && self.sharing.next_request.is_due(cx.now.time, cx.config.retry) {
             // All witnesses offer a new version at about the same time, and one copy is enough.
-            self.sharing.next_request = cx.now.time + cx.config.retry;
             send(from, &StoreMessage::Holds(self.stamps()), cx);
         }
     }

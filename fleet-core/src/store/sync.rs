@@ -12,6 +12,7 @@ use crate::context::Context;
 use crate::ids::NodeId;
 use crate::planted::{self, Bug};
 use crate::sorted::SortedMap;
+use crate::time::Repeat;
 
 pub(crate) type Summary = SortedMap<String, Marks>;
 
@@ -71,7 +72,7 @@ impl Store {
     }
 
     pub(super) fn on_summary(&mut self, from: NodeId, boot: u32, marks: Summary, cx: &mut Context<'_>) {
-        self.next_beat.get_or_insert(cx.now.time);
+        self.next_beat.get_or_insert(Repeat::at(cx.now.time));
         self.send_beyond(from, &marks, cx);
         self.peers.summaries.insert(from, (boot, marks));
     }

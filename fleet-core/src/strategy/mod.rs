@@ -1,8 +1,5 @@
-//! From tasks and robots to intents: who should do what.
+//! How robots choose their tasks by themselves. Where a leader awards them, that is the [coordinator](crate::coordinator)'s job.
 
-mod centralized;
 mod distributed;
 
-pub use centralized::SubmitError;
-pub(crate) use centralized::{Coordinator, Coverage, reach};
 pub(crate) use distributed::{Claims, Distributed, Recalled, Robot};

@@ -9,7 +9,7 @@
 //! | `fleetctl` | submits tasks, lists, watches, cancels, drains, explains; issues certificates, checks maps |
 //! | `offload` | an example service for edge servers and clouds, and the robot's end of it |
 //! | `demo` | all of them on one machine |
-//! | `simulate`, `solve` | the simulator and the planner of `fleet-examples` |
+//! | `simulate`, `solve` | the simulator and the planner of `fleet-simulator` |
 
 #![forbid(unsafe_code)]
 
@@ -60,6 +60,12 @@ pub mod stop;
 mod traces;
 pub mod update;
 
+use std::fmt::Display;
+use std::fs::File;
+use std::io::{self, Read};
+use std::path::Path;
+use std::thread::{self, JoinHandle};
+
 pub use deprecated::{choices, settings};
 pub use fleet_site::{Wrong, tasks};
 pub use fleet_zenoh::site::node;
@@ -82,4 +88,25 @@ pub fn exit(result: Result<(), String>) -> std::process::ExitCode {
     };
     say::flush();
     code
+}
+
+/// Starts a thread that is called `name`.
+fn spawn<T: Send + 'static>(
+    name: &str,
+    work: impl FnOnce() -> T + Send + 'static,
+) -> Result<JoinHandle<T>, String> {
+    let thread = thread::Builder::new().name(name.to_owned()).spawn(work);
+    thread.map_err(|error| format!("no thread could be started: {error}"))
+}
+
+/// Reads a file. `None` if it has more than `most` bytes.
+fn read_at_most(path: &Path, most: u64) -> io::Result<Option<Vec<u8>>> {
+    let mut bytes = Vec::new();
+    File::open(path)?.take(most + 1).read_to_end(&mut bytes)?;
+    Ok((bytes.len() as u64 <= most).then_some(bytes))
+}
+
+/// The error for a setting that `is` not what is `expected`.
+fn must_be(field: &str, expected: impl Display, is: impl Display) -> Wrong {
+    Wrong::new(field, format_args!("must be {expected}, but is {is}"))
 }

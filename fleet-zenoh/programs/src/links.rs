@@ -5,6 +5,7 @@ use fleet_zenoh::link::LinkReport;
 pub use fleet_zenoh::site::links::{Following, Neighbours};
 pub(crate) use fleet_zenoh::site::shared::session::open;
 use serde_json::Value;
+use zenoh::{Session, Wait};
 
 /// Returns a link's report as JSON, with times in seconds.
 pub fn json(report: &LinkReport) -> Value {
@@ -20,4 +21,10 @@ pub(crate) fn quality(report: &LinkReport) -> Link {
         [report.jitter, report.silence, report.outage].map(|time| time.as_secs_f64());
     (link.loss, link.bytes_per_second) = (report.loss, report.bytes_per_second);
     link
+}
+
+/// Whether `session` has a link to any peer or router.
+pub(crate) fn is_linked(session: &Session) -> bool {
+    let info = session.info();
+    info.peers_zid().wait().chain(info.routers_zid().wait()).count() > 0
 }

@@ -17,7 +17,7 @@ use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
 use fleet_core::{Action, Epoch, RobotId, TaskId, UtcTime};
-use fleet_zenoh::site::shared::files::rotate;
+use fleet_files::durable::rotate;
 use serde::Deserialize;
 use serde_json::json;
 use tracing::error;

@@ -39,11 +39,7 @@ fn summary(rounds: &[Round]) -> String {
     for round in &rounds {
         hash.update(round.content().as_bytes());
     }
-    let hash = hash.finish();
-    let hash: String = hash.as_ref()[..8]
-        .iter()
-        .map(|byte| format!("{byte:02x}"))
-        .collect();
+    let hash = hex::encode(&hash.finish().as_ref()[..8]);
     let names: Vec<&str> = rounds.iter().take(NAMED).map(|round| round.name()).collect();
     match rounds.len() {
         0 => "not set".to_owned(),

@@ -3,7 +3,6 @@
 use std::io::Read;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::thread;
 
 /// A flag that becomes true on SIGINT, SIGTERM and SIGHUP; with `with_parent` also when the standard input ends, which it
 /// does when the process that started this one is gone. A second signal ends the program at once, with 130.
@@ -19,10 +18,7 @@ pub fn when_told(with_parent: bool) -> Result<Arc<AtomicBool>, String> {
             while matches!(std::io::stdin().read(&mut byte), Ok(read) if read > 0) {}
             seen.store(true, Ordering::Relaxed);
         };
-        thread::Builder::new()
-            .name("parent".to_owned())
-            .spawn(watch)
-            .map_err(|error| format!("no thread could be started: {error}"))?;
+        crate::spawn("parent", watch)?;
     }
     Ok(stop)
 }

@@ -1,6 +1,6 @@
 //! Lines in files that do not grow for ever.
 
-use std::fs::{File, OpenOptions};
+use std::fs::File;
 use std::io::{self, Read, Seek, SeekFrom, Write};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -8,12 +8,12 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
 use fleet_core::UtcTime;
+use fleet_files::durable;
 use serde::Serialize;
 use time::OffsetDateTime;
 use time::format_description::well_known::Rfc3339;
 
 use super::{AuditRecord, Keep};
-use crate::folders;
 
 /// A file takes a few lines at least.
 const SMALLEST: u64 = 4_096;
@@ -91,7 +91,7 @@ impl Writer {
     /// Every file gets the next number, and the last one goes if all numbers are taken.
     fn begin_file(&mut self) -> io::Result<()> {
         self.file.sync_data()?;
-        folders::rotate(&self.path, self.keep.files)?;
+        durable::rotate(&self.path, self.keep.files)?;
         self.file = append(&self.path)?;
         (self.written, self.torn) = (0, false);
         Ok(())
@@ -99,13 +99,9 @@ impl Writer {
 }
 
 fn append(path: &Path) -> io::Result<File> {
-    let mut options = OpenOptions::new();
-    options.append(true).create(true);
-    #[cfg(unix)]
-    std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
-    let file = options.open(path)?;
+    let file = durable::owner_only().append(true).create(true).open(path)?;
     // Some folders cannot be read. A file in such a one is better than no audit.
-    let _ = folders::sync_beside(path);
+    let _ = durable::sync_beside(path);
     Ok(file)
 }
 

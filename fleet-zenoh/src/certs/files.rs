@@ -1,8 +1,10 @@
-//! Files that are there whole or not at all.
+//! Reads and writes the files of certificates, with errors that name the step that failed.
 
-use std::fs::{self, File, OpenOptions};
-use std::io::{Read, Write};
-use std::path::{Path, PathBuf};
+use std::fs::File;
+use std::io::Read;
+use std::path::Path;
+
+use fleet_files::durable::{self, Refused};
 
 use super::error::CertsError;
 
@@ -41,27 +43,18 @@ pub(crate) fn read(path: &Path) -> Result<String, CertsError> {
 
 /// Puts a file in the place of another one, or makes it. Who reads it meanwhile reads the old one or the new one.
 pub(crate) fn replace(path: &Path, text: &str) -> Result<(), CertsError> {
-    let new = beside(path);
-    let mut file = File::create(&new).map_err(failed("create", &new))?;
-    file.write_all(text.as_bytes()).map_err(failed("write", &new))?;
-    file.sync_all().map_err(failed("sync", &new))?;
-    fs::rename(&new, path).map_err(failed("replace", path))?;
-    crate::folders::sync_beside(path).map_err(failed("sync the folder of", path))
+    durable::replace_with(File::options(), path, text.as_bytes()).map_err(refused)
 }
 
 /// Makes a file that nobody but its owner can read.
 pub(crate) fn create_secret(path: &Path, text: &str) -> Result<(), CertsError> {
-    let mut options = OpenOptions::new();
-    options.write(true).create_new(true);
-    #[cfg(unix)]
-    std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
-    let mut file = options.open(path).map_err(failed("create", path))?;
-    file.write_all(text.as_bytes()).map_err(failed("write", path))?;
-    file.sync_all().map_err(failed("sync", path))
+    durable::create_secret(path, text).map_err(refused)
 }
 
-fn beside(path: &Path) -> PathBuf {
-    let mut name = path.file_name().unwrap_or_default().to_owned();
-    name.push(".new");
-    path.with_file_name(name)
+fn refused(
+    Refused {
+        what, path, source, ..
+    }: Refused,
+) -> CertsError {
+    CertsError::File { what, path, source }
 }

@@ -61,7 +61,7 @@ pub mod shared {
         pub use crate::site::disk::{DiskTrouble, DiskWatch, SLOW};
     }
     pub mod files {
-        pub use crate::folders::rotate;
+        pub use fleet_files::durable::rotate;
     }
     pub mod keys {
         pub use crate::site::keys::{read, read_file};

@@ -5,6 +5,7 @@ use std::io::{self, Read, Seek, SeekFrom};
 use std::path::{Path, PathBuf};
 
 use flate2::Crc;
+use fleet_files::durable::numbered;
 
 use super::disk::{Item, SpoolError};
 use super::forward::Forwarder;
@@ -111,7 +112,7 @@ impl Tail {
     fn next(&self) -> io::Result<Option<Chunk>> {
         let mut newer: Option<OpenFile> = None;
         for number in 0..=OLDER {
-            let Some((mut file, is)) = open(&self.numbered(number))? else {
+            let Some((mut file, is)) = open(&numbered(&self.path, number))? else {
                 continue;
             };
             match self.done {
@@ -130,14 +131,6 @@ impl Tail {
             Some((mut file, is)) => chunk(&mut file, is, 0),
             None => Ok(None),
         }
-    }
-
-    fn numbered(&self, number: u32) -> PathBuf {
-        let mut name = self.path.clone().into_os_string();
-        if number > 0 {
-            name.push(format!(".{number}"));
-        }
-        name.into()
     }
 }
 

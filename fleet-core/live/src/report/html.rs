@@ -1,10 +1,11 @@
 //! From the data to the page.
 
 use std::ffi::OsString;
-use std::fs::{self, File};
+use std::fs::File;
 use std::io::{self, BufWriter, Write};
 use std::path::Path;
 
+use fleet_files::durable;
 use serde::Serialize;
 
 use super::data::{Fact, MessageRow, Report, SummaryGroup};
@@ -92,26 +93,16 @@ pub(crate) fn write_of_site(
     hidden.push(name);
     hidden.push(format!(".{}.part", std::process::id()));
     let part = path.with_file_name(hidden);
-    let written = write_part(
-        &part,
-        &Content {
-            report,
-            resources,
-            site,
-        },
-    )
-    .and_then(|()| fs::rename(&part, path));
-    if written.is_err() {
-        // What matters is the first error; the file may not even exist.
-        let _ = fs::remove_file(&part);
-    }
-    written
-}
-
-fn write_part(part: &Path, content: &Content<'_>) -> io::Result<()> {
-    let mut out = BufWriter::new(File::create(part)?);
-    emit(&mut out, content)?;
-    out.into_inner()?.sync_all()
+    let content = Content {
+        report,
+        resources,
+        site,
+    };
+    Ok(durable::write_and_rename(File::options(), &part, path, |file| {
+        let mut out = BufWriter::new(file);
+        emit(&mut out, &content)?;
+        out.flush()
+    })?)
 }
 
 /// Fills the template. Every place is filled once, from left to right, so that nothing in the data is taken for a place.

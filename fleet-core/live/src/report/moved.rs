@@ -73,23 +73,18 @@ pub fn write_with_rooms(
     }
     let level =
         |(name, from, shift): &(String, f64, f64)| json!({ "name": name, "from": from, "shift": shift });
-    let mut site =
-        (!levels.is_empty()).then(|| json!({ "levels": levels.iter().map(level).collect::<Value>() }));
-    if !waits.is_empty() {
-        let wait = |(at, time): &(Point, Duration)| {
-            json!([at.x() + corner[0], at.y() + corner[1], time.as_secs_f64()])
-        };
-        site.get_or_insert_with(|| json!({}))["waits"] = waits.iter().map(wait).collect();
-    }
-    if !rooms.places.is_empty() {
-        site.get_or_insert_with(|| json!({}))["places"] = json!(rooms.places);
-    }
-    if let Some(waiting) = rooms.waits_to_json() {
-        site.get_or_insert_with(|| json!({}))["waiting"] = waiting;
-    }
-    if let Some(rooms) = rooms.to_json(corner) {
-        site.get_or_insert_with(|| json!({}))["rooms"] = rooms;
-    }
+    let wait =
+        |(at, time): &(Point, Duration)| json!([at.x() + corner[0], at.y() + corner[1], time.as_secs_f64()]);
+    let list = |items: Vec<Value>| (!items.is_empty()).then_some(Value::Array(items));
+    let parts = [
+        ("levels", list(levels.iter().map(level).collect())),
+        ("waits", list(waits.iter().map(wait).collect())),
+        ("places", (!rooms.places.is_empty()).then(|| json!(rooms.places))),
+        ("waiting", rooms.waits_to_json()),
+        ("rooms", rooms.to_json(corner)),
+    ];
+    let site = Vec::from_iter(parts.into_iter().filter_map(|(key, part)| Some((key, part?))));
+    let site = (!site.is_empty()).then(|| Value::from_iter(site));
     write_of_site(path, &report, resources, site)
 }
 

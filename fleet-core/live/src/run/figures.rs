@@ -107,3 +107,8 @@ impl Spread {
         }
     }
 }
+
+/// The `amount` for each of `count`. Zero if there are none.
+pub(super) fn per(amount: f64, count: f64) -> f64 {
+    if count > 0.0 { amount / count } else { 0.0 }
+}

@@ -5,7 +5,7 @@ use std::time::Duration;
 use fleet_core::ledger::Phase;
 use fleet_core::{Decline, Priority};
 
-use super::figures::{Class, Compute, Messages, Spread, Tasks};
+use super::figures::{Class, Compute, Messages, Spread, Tasks, per};
 use super::log::{BodyLog, Cast, Lifecycle, RunLog};
 
 /// The numbers of a run. Times are in seconds of the run, unless they say otherwise.
@@ -200,13 +200,7 @@ fn per_robot(lifecycles: &[Lifecycle], robots: usize) -> Vec<f64> {
 fn messages(log: &RunLog, done: usize) -> Messages {
     let sum = |field: fn(&super::log::Traffic) -> u64| log.kinds.iter().map(field).sum::<u64>();
     let (sent, bytes) = (sum(|kind| kind.sent), sum(|kind| kind.bytes));
-    let per_task = |amount: u64| {
-        if done > 0 {
-            amount as f64 / done as f64
-        } else {
-            0.0
-        }
-    };
+    let per_task = |amount: u64| per(amount as f64, done as f64);
     Messages {
         sent,
         delivered: sum(|kind| kind.delivered),
@@ -219,14 +213,9 @@ fn messages(log: &RunLog, done: usize) -> Messages {
 
 fn compute(decisions: u64, computing: Duration) -> Compute {
     let total = computing.as_secs_f64();
-    let micros_per_decision = if decisions > 0 {
-        total * 1e6 / decisions as f64
-    } else {
-        0.0
-    };
     Compute {
         decisions,
-        micros_per_decision,
+        micros_per_decision: per(total * 1e6, decisions as f64),
         total,
     }
 }

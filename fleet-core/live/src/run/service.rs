@@ -4,7 +4,7 @@ use fleet_core::ledger::Phase;
 use fleet_core::{Priority, UtcTime};
 use serde::Serialize;
 
-use super::figures::Spread;
+use super::figures::{Spread, per};
 use super::log::RunLog;
 
 const HOUR: f64 = 3600.0;
@@ -130,9 +130,5 @@ impl Order {
 }
 
 fn per_hour(count: usize, seconds: f64) -> f64 {
-    if seconds > 0.0 {
-        count as f64 * HOUR / seconds
-    } else {
-        0.0
-    }
+    per(count as f64 * HOUR, seconds)
 }

@@ -320,28 +320,16 @@ impl<'a> ReportBuilder<'a> {
     }
 
     fn event(&self, t: f64, note: &Note) -> FleetEvent {
+        let of = |robot: &usize, what: &str| format!("{} {what}", self.robot_name(*robot));
+        let fault = |robot, what| (FleetEventKind::Fault, of(robot, what));
+        let recovery = |robot, what| (FleetEventKind::Recovery, of(robot, what));
         let (kind, text) = match note {
             Note::Text(kind, text) => (*kind, text.clone()),
-            Note::Broke(robot) => (
-                FleetEventKind::Fault,
-                format!("{} broke down", self.robot_name(*robot)),
-            ),
-            Note::Empty(robot) => (
-                FleetEventKind::Fault,
-                format!("{} stopped with an empty battery", self.robot_name(*robot)),
-            ),
-            Note::Repaired(robot) => (
-                FleetEventKind::Recovery,
-                format!("{} is up again", self.robot_name(*robot)),
-            ),
-            Note::Lost(robot) => (
-                FleetEventKind::Fault,
-                format!("{} is lost: its tasks are open again", self.robot_name(*robot)),
-            ),
-            Note::Back(robot) => (
-                FleetEventKind::Recovery,
-                format!("{} reports again", self.robot_name(*robot)),
-            ),
+            Note::Broke(robot) => fault(robot, "broke down"),
+            Note::Empty(robot) => fault(robot, "stopped with an empty battery"),
+            Note::Repaired(robot) => recovery(robot, "is up again"),
+            Note::Lost(robot) => fault(robot, "is lost: its tasks are open again"),
+            Note::Back(robot) => recovery(robot, "reports again"),
             Note::Mode { robot, before, after } => {
                 let kind = match before < after {
                     true => FleetEventKind::Fault,

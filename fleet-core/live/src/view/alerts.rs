@@ -49,23 +49,12 @@ impl View<'_> {
         };
         let silent = node.silent_witnesses().map(silent).collect();
         let (alone, out) = (me(!node.hears_majority()), me(node.kept_out().is_some()));
-        let text = "Hears no majority, so no task is accepted";
+        let error = |id, text, nodes| Trouble::new(id, Level::Error, text, "node", nodes);
+        let warning = |id, text, nodes| Trouble::new(id, Level::Warn, text, "node", nodes);
         vec![
-            Trouble::new(NO_MAJORITY, Level::Error, text, "node", alone),
-            Trouble::new(
-                "kept-out",
-                Level::Error,
-                "Kept out of the fleet, see its log",
-                "node",
-                out,
-            ),
-            Trouble::new(
-                "silent-orchestrator",
-                Level::Warn,
-                "Silent orchestrators",
-                "node",
-                silent,
-            ),
+            error(NO_MAJORITY, "Hears no majority, so no task is accepted", alone),
+            error("kept-out", "Kept out of the fleet, see its log", out),
+            warning("silent-orchestrator", "Silent orchestrators", silent),
         ]
     }
 
@@ -127,25 +116,12 @@ impl View<'_> {
             cause: Some(self.robot_cause(robot)),
             ..Subject::named(&self.names.task(task))
         };
-        let (loaded, left) = (
-            loaded.into_values().collect(),
-            self.committed().map(left).collect(),
-        );
+        let loaded = loaded.into_values().collect();
+        let left = self.committed().map(left).collect();
+        let warning = |id, text, kind, subjects| Trouble::new(id, Level::Warn, text, kind, subjects);
         [
-            Trouble::new(
-                "stranded",
-                Level::Warn,
-                "Robots with a stranded load",
-                "robot",
-                loaded,
-            ),
-            Trouble::new(
-                "needs-person",
-                Level::Warn,
-                "Tasks that wait for a person",
-                "task",
-                left,
-            ),
+            warning("stranded", "Robots with a stranded load", "robot", loaded),
+            warning("needs-person", "Tasks that wait for a person", "task", left),
         ]
     }
 

@@ -3,7 +3,7 @@
 use fleet_core::{Action, Parameter};
 use serde_json::{Map, Value};
 
-use super::fields::{Fields, kind};
+use super::fields::{Fields, kind, mismatch};
 use crate::Wrong;
 
 const PARAMETERS: &str = "parameters";
@@ -15,10 +15,7 @@ pub(super) fn of_stop(stop: &Value) -> Result<Option<Action>, Wrong> {
         None => Map::new(),
         Some(Value::Object(parameters)) => parameters.clone(),
         Some(Value::String(text)) => of_text(text).map_err(|message| Wrong::new(PARAMETERS, message))?,
-        Some(other) => {
-            let message = format_args!("must be an object, but is {}", kind(other));
-            return Err(Wrong::new(PARAMETERS, message));
-        }
+        Some(other) => return Err(mismatch(PARAMETERS, "an object", other)),
     };
     let Some(name) = fields.text("action")? else {
         return match parameters.is_empty() {

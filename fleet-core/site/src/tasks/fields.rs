@@ -18,10 +18,8 @@ impl<'a> Fields<'a> {
     /// # Errors
     /// If it is no object.
     pub fn of(value: &'a Value) -> Result<Self, Wrong> {
-        value
-            .as_object()
-            .map(Fields)
-            .ok_or_else(|| Wrong::new("", format_args!("must be an object, but is {}", kind(value))))
+        let fields = value.as_object().map(Fields);
+        fields.ok_or_else(|| mismatch("", "an object", value))
     }
 
     /// Checks that the object has no fields but the `known` ones.
@@ -48,10 +46,7 @@ impl<'a> Fields<'a> {
     /// # Errors
     /// If it is something else.
     pub fn text(&self, field: &str) -> Result<Option<&'a str>, Wrong> {
-        let wrong = |value| Wrong::new(field, format_args!("must be a text, but is {}", kind(value)));
-        self.get(field)
-            .map(|value| value.as_str().ok_or_else(|| wrong(value)))
-            .transpose()
+        self.typed(field, "a text", Value::as_str)
     }
 
     /// Returns a field that must be a number, or `None` if it is missing.
@@ -59,10 +54,7 @@ impl<'a> Fields<'a> {
     /// # Errors
     /// If it is something else.
     pub fn number(&self, field: &str) -> Result<Option<f64>, Wrong> {
-        let wrong = |value| Wrong::new(field, format_args!("must be a number, but is {}", kind(value)));
-        self.get(field)
-            .map(|value| value.as_f64().ok_or_else(|| wrong(value)))
-            .transpose()
+        self.typed(field, "a number", Value::as_f64)
     }
 
     /// Returns a field that must be a boolean, or `false` if it is missing.
@@ -70,14 +62,7 @@ impl<'a> Fields<'a> {
     /// # Errors
     /// If it is something else.
     pub fn flag(&self, field: &str) -> Result<bool, Wrong> {
-        let wrong = |value| {
-            Wrong::new(
-                field,
-                format_args!("must be true or false, but is {}", kind(value)),
-            )
-        };
-        self.get(field)
-            .map_or(Ok(false), |value| value.as_bool().ok_or_else(|| wrong(value)))
+        Ok(self.typed(field, "true or false", Value::as_bool)? == Some(true))
     }
 
     /// Returns a field that must be a list, or an empty list if it is missing.
@@ -85,11 +70,9 @@ impl<'a> Fields<'a> {
     /// # Errors
     /// If it is something else.
     pub fn list(&self, field: &str) -> Result<&'a [Value], Wrong> {
-        let wrong = |value| Wrong::new(field, format_args!("must be a list, but is {}", kind(value)));
-        match self.get(field) {
-            None => Ok(&[]),
-            Some(value) => value.as_array().map(Vec::as_slice).ok_or_else(|| wrong(value)),
-        }
+        Ok(self
+            .typed(field, "a list", Value::as_array)?
+            .map_or(&[], Vec::as_slice))
     }
 
     /// Returns a field that must be a list of strings.
@@ -116,15 +99,20 @@ impl<'a> Fields<'a> {
         })
     }
 
+    /// Returns a field, or `None` if it is missing. It must be `what`, and `read` takes only that.
+    fn typed<T>(
+        &self,
+        field: &str,
+        what: &str,
+        read: fn(&'a Value) -> Option<T>,
+    ) -> Result<Option<T>, Wrong> {
+        let read = |value| read(value).ok_or_else(|| mismatch(field, what, value));
+        self.get(field).map(read).transpose()
+    }
+
     fn items<T>(&self, field: &str, text: impl Fn(&'a Value) -> Option<T>) -> Result<Vec<T>, Wrong> {
         let item = |(k, value): (usize, &'a Value)| {
-            let wrong = || {
-                Wrong::new(
-                    format!("{field}[{k}]"),
-                    format_args!("must be a text, but is {}", kind(value)),
-                )
-            };
-            text(value).ok_or_else(wrong)
+            text(value).ok_or_else(|| mismatch(&format!("{field}[{k}]"), "a text", value))
         };
         self.list(field)?.iter().enumerate().map(item).collect()
     }
@@ -152,6 +140,11 @@ pub(super) fn keyword(text: &str) -> String {
 /// A whole number as the name that it is.
 fn digits<'a>(value: &Value) -> Option<Cow<'a, str>> {
     value.as_u64().map(|number| Cow::Owned(number.to_string()))
+}
+
+/// The error for a `field` that must be `what`, and has this other `value`.
+pub(super) fn mismatch(field: &str, what: &str, value: &Value) -> Wrong {
+    Wrong::new(field, format_args!("must be {what}, but is {}", kind(value)))
 }
 
 pub(super) fn kind(value: &Value) -> String {

@@ -129,7 +129,7 @@ pub struct Consensus {
 }
 
 /// Another robot's bundle.
-#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 struct Other {
     robot: RobotId,
     bundle: Bundle,
@@ -427,10 +427,7 @@ impl Consensus {
         }
         let other = Other {
             robot,
-            bundle: Bundle::default(),
-            claims: Vec::new(),
-            bids: Vec::new(),
-            absent: false,
+            ..Other::default()
         };
         let seat = self.others.len() as u32;
         self.others.push(other);

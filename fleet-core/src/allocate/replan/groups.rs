@@ -47,7 +47,7 @@ impl Effort {
 }
 
 /// The search of the group around one robot, in short steps.
-#[derive(Clone)]
+#[derive(Clone, Default)]
 pub(crate) struct GroupSearch {
     group: Vec<usize>,
     /// The robots that need no further search afterwards, which include the one in the middle.
@@ -102,11 +102,9 @@ impl Replanner {
         travel: &mut T,
     ) -> GroupSearch {
         let mut search = GroupSearch {
-            group: Vec::new(),
             searched: alloc::vec![middle],
-            rounds: 0,
             is_draft: effort.is_draft,
-            improvement: None,
+            ..GroupSearch::default()
         };
         if let Some(middle) = self.places.get(&middle) {
             let group = self.group_around(*middle, travel);

@@ -74,12 +74,7 @@ impl State {
 
     /// The task has to end by that time, and by the deadline that it has itself.
     fn end_by(&mut self, model: &Model, task: u32, time: f64) {
-        let terms = &model.tasks[task as usize];
-        let last = if terms.second == NONE {
-            terms.first
-        } else {
-            terms.second
-        };
+        let last = model.tasks[task as usize].last();
         let time = time.min(model.stops[last as usize].finish);
         let finish = &mut self.stops[last as usize].finish;
         if time != *finish {
@@ -127,11 +122,7 @@ impl State {
     /// A task has the times of the model again.
     fn forget_times(&mut self, model: &Model, task: u32) {
         let terms = &model.tasks[task as usize];
-        let last = if terms.second == NONE {
-            terms.first
-        } else {
-            terms.second
-        };
+        let last = terms.last();
         self.stops[terms.first as usize].open = model.stops[terms.first as usize].open;
         self.stops[last as usize].finish = model.stops[last as usize].finish;
     }

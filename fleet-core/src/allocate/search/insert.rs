@@ -78,11 +78,7 @@ impl Orders {
         let starts = starts(model);
         let keys = model.tasks.iter().map(|task| {
             let stop = &model.stops[task.first as usize];
-            let last = if task.second == NONE {
-                stop
-            } else {
-                &model.stops[task.second as usize]
-            };
+            let last = &model.stops[task.last() as usize];
             let far = starts
                 .iter()
                 .map(|(start, _)| model.ways.length(*start, stop.at))

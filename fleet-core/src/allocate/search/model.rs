@@ -10,6 +10,7 @@ use super::links::Links;
 use super::route::TOLERANCE;
 use super::spec::{Rate, Robot, Stop, Task, Weights, check_charger, check_robot, check_task, wrong};
 use super::ways::Ways;
+use crate::graph::BreadthFirst;
 use crate::invalid::Invalid;
 use crate::load::Load;
 
@@ -49,6 +50,17 @@ pub(super) struct Terms {
     pub(super) waiting: f64,
     pub(super) due: f64,
     pub(super) lateness: f64,
+}
+
+impl Terms {
+    /// The stop at which the task ends.
+    pub(super) const fn last(&self) -> u32 {
+        if self.second == NONE {
+            self.first
+        } else {
+            self.second
+        }
+    }
 }
 
 /// A routing problem: the ways between places, the robots, the tasks, and what a plan costs. Places, robots and tasks
@@ -246,15 +258,12 @@ impl Model {
 
     /// What a task that stays waits for, or begins with, stays too.
     fn fix_what_others_need(&mut self) {
-        let mut todo: Vec<u32> = (0..self.tasks.len() as u32)
-            .filter(|task| self.tasks[*task as usize].fixed)
-            .collect();
-        while let Some(task) = todo.pop() {
-            let others = self.links.before(task).iter().chain(self.links.team(task));
-            for other in others {
-                if !core::mem::replace(&mut self.tasks[*other as usize].fixed, true) {
-                    todo.push(*other);
-                }
+        let fixed = (0..self.tasks.len()).filter(|task| self.tasks[*task].fixed);
+        let mut search = BreadthFirst::new(fixed.map(|task| (task as u32, ())));
+        while let Some((task, ())) = search.pop() {
+            self.tasks[task as usize].fixed = true;
+            for other in self.links.before(task).iter().chain(self.links.team(task)) {
+                search.reach(*other, ());
             }
         }
     }
@@ -267,16 +276,10 @@ impl Model {
         self.able = vec![0; tasks.len() * self.able_words];
         for (task, bits) in tasks.iter().zip(self.able.chunks_mut(self.able_words.max(1))) {
             let able = |robot: u32| task.needs & !self.robots[robot as usize].abilities == 0;
-            let mut allow = |robot: u32| bits[robot as usize / 64] |= 1 << (robot % 64);
+            let allow = |robot: u32| bits[robot as usize / 64] |= u64::from(able(robot)) << (robot % 64);
             match &task.robots {
-                Some(robots) => robots
-                    .iter()
-                    .copied()
-                    .filter(|robot| able(*robot))
-                    .for_each(&mut allow),
-                None => (0..self.robots.len() as u32)
-                    .filter(|robot| able(*robot))
-                    .for_each(&mut allow),
+                Some(robots) => robots.iter().copied().for_each(allow),
+                None => (0..self.robots.len() as u32).for_each(allow),
             }
         }
     }

@@ -64,12 +64,7 @@ pub(super) fn visits(model: &Model, stops: &[u32]) -> Vec<(u32, u32)> {
 fn linked(model: &Model) -> impl Iterator<Item = (usize, usize)> + '_ {
     let stops = |task: &u32| {
         let terms = &model.tasks[*task as usize];
-        let last = if terms.second == NONE {
-            terms.first
-        } else {
-            terms.second
-        };
-        (terms.first as usize, last as usize)
+        (terms.first as usize, terms.last() as usize)
     };
     model.links.tasks.iter().map(stops)
 }

@@ -12,7 +12,7 @@ use crate::invalid::Invalid;
 use crate::time::UtcTime;
 
 /// New values for a task that has not begun. What it does not name stays. See
-/// [`Node::change_task`](crate::Node::change_task).
+/// [`Turn::change_task`](crate::Turn::change_task).
 ///
 /// # Example
 /// ```

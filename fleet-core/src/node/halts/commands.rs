@@ -2,14 +2,14 @@
 
 use alloc::vec::Vec;
 
+use super::HaltHandler;
 use crate::context::Context;
+use crate::coordinator::{Coordinator, SubmitError};
 use crate::halt::{Halt, HaltId, Resume, Table};
 use crate::ids::RobotId;
-use crate::node::Parts;
 use crate::orders::{Outcome, Refusal};
 use crate::planted::{self, Bug};
 use crate::sorted::SortedSet;
-use crate::strategy::Coordinator;
 
 /// The flags that are set, and stand for no halt of the `table`.
 pub(super) fn flags_as_halts(coordinator: Option<&Coordinator>, table: &Table) -> Vec<Halt> {
@@ -20,9 +20,9 @@ pub(super) fn flags_as_halts(coordinator: Option<&Coordinator>, table: &Table) -
         .collect()
 }
 
-impl Parts<'_> {
+impl HaltHandler<'_> {
     /// Adds a halt, under a name that follows from `seed`, if it fits into a document with this `room`.
-    pub(in crate::node) fn add_halt(
+    pub(crate) fn add_halt(
         &mut self,
         halt: &Halt,
         (seed, room): (u64, usize),
@@ -30,7 +30,7 @@ impl Parts<'_> {
         cx: &mut Context<'_>,
     ) -> Result<(), Refusal> {
         let robots = self.robots_of(halt);
-        let table = &mut self.extensions.halts.table;
+        let table = &mut self.halts.table;
         // People may use the id of an order again when its receipt has run out.
         let is_old = |known: &Halt| {
             known
@@ -65,12 +65,8 @@ impl Parts<'_> {
     }
 
     /// The halts that `resume` is about: those that it names, and some of those that were there `before` it.
-    pub(in crate::node) fn halts_meant(
-        &self,
-        resume: &Resume,
-        before: &[HaltId],
-    ) -> Result<Vec<Halt>, Refusal> {
-        let table = &self.extensions.halts.table;
+    pub(crate) fn halts_meant(&self, resume: &Resume, before: &[HaltId]) -> Result<Vec<Halt>, Refusal> {
+        let table = &self.halts.table;
         let flags = flags_as_halts(self.coordinator.as_ref(), table);
         let find = |id: HaltId| {
             table
@@ -94,7 +90,7 @@ impl Parts<'_> {
     }
 
     /// Ends the halts that are `meant`. Returns the robots that this is about.
-    pub(in crate::node) fn end_halts(
+    pub(crate) fn end_halts(
         &mut self,
         resume: &Resume,
         meant: &[Halt],
@@ -105,11 +101,10 @@ impl Parts<'_> {
             if resume.halts.contains(&halt.id()) {
                 robots.extend(self.robots_of(halt));
             }
-            self.extensions.halts.table.resume(halt.id(), resume);
+            self.halts.table.resume(halt.id(), resume);
         }
         for robot in &robots {
-            let (table, Some(coordinator)) = (&mut self.extensions.halts.table, self.coordinator.as_mut())
-            else {
+            let (table, Some(coordinator)) = (&mut self.halts.table, self.coordinator.as_mut()) else {
                 break;
             };
             let flag = coordinator.orders_to(*robot).0;
@@ -127,10 +122,34 @@ impl Parts<'_> {
     }
 
     fn robots_of(&self, halt: &Halt) -> Vec<RobotId> {
-        let members = self.coordinator.iter().flat_map(Coordinator::members);
-        let members = members
-            .filter(|_| halt.is_of_site())
-            .map(|member| member.robot().id());
-        halt.robots().chain(members).collect()
+        let mut robots = Vec::from_iter(halt.robots());
+        if halt.is_of_site() {
+            let members = self.coordinator.iter().flat_map(Coordinator::members);
+            robots.extend(members.map(|member| member.robot().id()));
+        }
+        robots
+    }
+
+    /// Halts `robot` without a record, or releases it from all halts that are not locked.
+    pub(crate) fn set_flag(
+        &mut self,
+        robot: RobotId,
+        halt: bool,
+        cx: &mut Context<'_>,
+    ) -> Result<(), SubmitError> {
+        let (Some(coordinator), false) = (self.coordinator.as_mut(), self.me.is_observer) else {
+            return Err(SubmitError::NotCoordinator);
+        };
+        let table = &mut self.halts.table;
+        if !halt {
+            for id in Vec::from_iter(table.covering(robot).map(Halt::id)) {
+                table.resume(id, &Resume::robots([robot]));
+            }
+        }
+        match halt || !table.covers(robot) {
+            true => coordinator.halt(robot, halt, cx),
+            false => table.note_flag(coordinator.orders_to(robot).0),
+        }
+        Ok(())
     }
 }

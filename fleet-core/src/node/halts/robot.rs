@@ -2,12 +2,12 @@
 
 use core::time::Duration;
 
+use super::HaltHandler;
 use super::message::{Cover, HaltMessage, LISTED, Report, listed};
 use crate::context::Context;
 use crate::features::Features;
-use crate::node::Parts;
 use crate::store;
-use crate::time::Time;
+use crate::time::{Repeat, Time};
 
 /// For this long after the end of a halt, a robot ignores a late frame that names it. The witnesses remember it longer.
 const REMEMBER: Duration = Duration::from_secs(30);
@@ -16,13 +16,13 @@ const REMEMBER: Duration = Duration::from_secs(30);
 pub(super) struct Reporter {
     sent: Report,
     /// `None` while the robot has nothing to report.
-    pub(super) next: Option<Time>,
+    pub(super) next: Option<Repeat>,
     forget_at: Time,
 }
 
-impl Parts<'_> {
-    pub(super) fn take_cover(&mut self, cover: &Cover, cx: &Context<'_>) {
-        let (halts, me, now) = (&mut self.extensions.halts, self.id.robot(), cx.now.time);
+impl HaltHandler<'_> {
+    pub(crate) fn take_cover(&mut self, cover: &Cover, cx: &Context<'_>) {
+        let (halts, me, now) = (&mut *self.halts, self.me.id.robot(), cx.now.time);
         if self.robot.is_none() {
             return;
         }
@@ -42,36 +42,37 @@ impl Parts<'_> {
             };
             halts.table.adopt(told.id, told.is_locked, me, room);
         }
-        halts.reporter.next = Some(now);
+        halts.reporter.next = Some(Repeat::at(now));
     }
 
     /// Reports each change at once. A halted robot repeats its report, because a witness may have lost its memory.
-    pub(super) fn report_halts(&mut self, is_admitted: bool, cx: &mut Context<'_>) {
-        let (halts, now) = (&mut self.extensions.halts, cx.now.time);
-        let Some(robot) = self.robot.as_ref().filter(|_| is_admitted) else {
+    pub(super) fn report_halts(&mut self, cx: &mut Context<'_>) {
+        let (halts, now) = (&mut *self.halts, cx.now.time);
+        let (Some(robot), true) = (self.robot.as_ref(), self.me.is_admitted()) else {
             return;
         };
         let reporter = &mut halts.reporter;
         if reporter.next.is_none() && !robot.is_halted() {
             return;
         }
-        let stands = robot.body_stands().filter(|_| robot.is_halted());
+        let is_halted = robot.is_halted();
+        let stands = if is_halted { robot.body_stands() } else { None };
         let mut report = Report {
             stamp: reporter.sent.stamp,
-            halts: listed(&halts.table, self.id.robot()),
+            halts: listed(&halts.table, self.me.id.robot()),
             flag: stands.and(robot.halt_flag()),
             stands,
         };
         let is_new = report != reporter.sent;
-        if !is_new && reporter.next.is_none_or(|next| now < next) {
+        if !is_new && reporter.next.is_none_or(|next| !next.has_come(now)) {
             return;
         }
-        report.stamp = (self.boot, report.stamp.1 + u64::from(is_new));
-        reporter.next = robot.is_halted().then(|| now + cx.config.heartbeat);
+        report.stamp = (self.me.boot, report.stamp.1 + u64::from(is_new));
+        reporter.next = is_halted.then(|| Repeat::at(now + cx.config.heartbeat));
         reporter.sent = report.clone();
         let message = HaltMessage::Report(report);
         for witness in cx.config.quorum().all() {
-            if !self.register.lacks_now(*witness, Features::HALTS) {
+            if !self.me.knows_lack(*witness, Features::HALTS) {
                 message.send(*witness, cx);
             }
         }

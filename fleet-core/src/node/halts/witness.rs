@@ -2,18 +2,17 @@
 
 use alloc::vec::Vec;
 
+use super::HaltHandler;
 use super::message::{Cover, HaltMessage, LISTED, Report, listed};
 use crate::context::Context;
+use crate::coordinator::Coverage;
 use crate::features::Features;
 use crate::halt::{Halt, Table};
 use crate::ids::{NodeId, RobotId};
 use crate::membership::HaltState;
-use crate::message;
-use crate::node::Parts;
 use crate::sorted::SortedMap;
-use crate::store;
-use crate::strategy::Coverage;
-use crate::time::Time;
+use crate::time::Repeat;
+use crate::{message, store};
 
 /// A halted robot repeats its report once a heartbeat. One that is heard this often without a report is not halted.
 const UNREPEATED: u8 = 4;
@@ -24,7 +23,7 @@ pub(super) struct Robots {
     /// At an observer: how often each robot that does not seem free was heard since its last report.
     unrepeated: SortedMap<RobotId, u8>,
     /// When to send again what robots have not reported.
-    pub(super) next: Option<Time>,
+    pub(super) next: Option<Repeat>,
 }
 
 impl Robots {
@@ -88,10 +87,10 @@ impl Robots {
     }
 }
 
-impl Parts<'_> {
+impl HaltHandler<'_> {
     /// This start of `robot` is heard. Call this before the coordinator handles the message, and could give it work.
-    pub(in crate::node) fn cover_robot(&mut self, robot: RobotId, boot: u32, cx: &mut Context<'_>) {
-        let halts = &mut self.extensions.halts;
+    pub(crate) fn cover_robot(&mut self, robot: RobotId, boot: u32, cx: &mut Context<'_>) {
+        let halts = &mut *self.halts;
         let reports = &mut halts.robots.reports;
         if reports.get(&robot).is_some_and(|report| report.stamp.0 < boot) {
             reports.remove(&robot);
@@ -99,7 +98,7 @@ impl Parts<'_> {
         // A robot reports only once that it is free, and an observer that has missed the report cannot ask for it.
         // The same holds for the end of a flag. The observer forgets that confirmation if it learns of a restart only later.
         let mut is_stale = false;
-        if let (Some(_), Some(coordinator)) = (&self.extensions.observer, self.coordinator.as_mut()) {
+        if let (true, Some(coordinator)) = (self.me.is_observer, self.coordinator.as_mut()) {
             let is_resuming = coordinator.flag_of(robot) == HaltState::Resuming;
             is_stale = halts.robots.drop_if_unrepeated(robot, is_resuming);
             if is_stale && is_resuming {
@@ -113,13 +112,8 @@ impl Parts<'_> {
     }
 
     /// A witness of an earlier build clears flags whatever they stand for.
-    pub(in crate::node) fn take_flags(
-        &mut self,
-        from: NodeId,
-        flags: Vec<message::Halt>,
-        cx: &mut Context<'_>,
-    ) {
-        let (table, Some(coordinator)) = (&self.extensions.halts.table, self.coordinator.as_mut()) else {
+    pub(crate) fn take_flags(&mut self, from: NodeId, flags: Vec<message::Halt>, cx: &mut Context<'_>) {
+        let (table, Some(coordinator)) = (&self.halts.table, self.coordinator.as_mut()) else {
             return;
         };
         let cleared = flags
@@ -138,7 +132,7 @@ impl Parts<'_> {
     }
 
     pub(super) fn take_halt_report(&mut self, robot: RobotId, mut report: Report, cx: &mut Context<'_>) {
-        let halts = &mut self.extensions.halts;
+        let halts = &mut *self.halts;
         let reports = &mut halts.robots.reports;
         let is_taken = match reports.get(&robot) {
             Some(known) => known.stamp <= report.stamp,
@@ -149,7 +143,7 @@ impl Parts<'_> {
         }
         report.halts.truncate(LISTED);
         // The witness that gave a halt may be gone, and people must be able to end it. A robot can halt only itself so.
-        let adopted = if self.extensions.observer.is_some() {
+        let adopted = if self.me.is_observer {
             &[][..]
         } else {
             &report.halts
@@ -176,13 +170,15 @@ impl Parts<'_> {
 
     pub(super) fn cover(&mut self, robot: RobotId, sends: bool, cx: &mut Context<'_>) {
         self.follow_with_flag(robot, cx);
-        let (halts, Some(coordinator)) = (&mut self.extensions.halts, self.coordinator.as_mut()) else {
+        let (halts, Some(coordinator)) = (&mut *self.halts, self.coordinator.as_mut()) else {
             return;
         };
         coordinator.set_coverage(robot, halts.robots.coverage(robot, &halts.table), cx);
-        let news = halts.robots.news_for(robot, &halts.table);
-        if let Some(cover) = news.filter(|_| !self.register.lacks_now(robot.node(), Features::HALTS)) {
-            halts.robots.next.get_or_insert(cx.now.time + cx.config.retry);
+        if let Some(cover) = halts.robots.news_for(robot, &halts.table)
+            && !self.me.knows_lack(robot.node(), Features::HALTS)
+        {
+            let repeat = Repeat::at(cx.now.time + cx.config.retry);
+            halts.robots.next.get_or_insert(repeat);
             if sends {
                 HaltMessage::Cover(cover).send(robot.node(), cx);
             }
@@ -191,11 +187,11 @@ impl Parts<'_> {
 
     /// Sets the flag of `robot` if an earlier build needs that, and clears one whose halts have ended.
     fn follow_with_flag(&mut self, robot: RobotId, cx: &mut Context<'_>) {
-        if self.extensions.observer.is_some() {
+        if self.me.is_observer {
             return;
         }
 
-        let (halts, Some(coordinator)) = (&mut self.extensions.halts, self.coordinator.as_mut()) else {
+        let (halts, Some(coordinator)) = (&mut *self.halts, self.coordinator.as_mut()) else {
             return;
         };
         let (table, flag) = (&mut halts.table, coordinator.orders_to(robot).0);
@@ -207,12 +203,12 @@ impl Parts<'_> {
             return;
         }
         let is_unknown = coordinator.member(robot).is_some_and(|member| {
-            self.register.features(robot.node(), member.boot()).is_none()
+            self.me.register().features(robot.node(), member.boot()).is_none()
                 && !halts.robots.reports.contains_key(&robot)
-                && robot.node() != self.id
+                && robot.node() != self.me.id
         });
         let is_needed = is_unknown
-            || self.register.lacks_now(robot.node(), Features::HALTS)
+            || self.me.knows_lack(robot.node(), Features::HALTS)
             || coordinator.witness().one_lacks(Features::HALTS);
         if (is_needed && !flag.halted) || (is_stand_in && table.lacks_flag(robot)) {
             // A witness that has not heard of this halt may clear the present flag, under the next number.

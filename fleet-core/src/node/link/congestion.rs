@@ -13,7 +13,7 @@ const CALM: u32 = 2;
 const HOPELESS: u32 = 20;
 
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
-pub(in crate::node) struct Congestion {
+pub(crate) struct Congestion {
     /// Whether the link was full since the last look.
     is_full: bool,
     doublings: u32,
@@ -35,7 +35,7 @@ impl Congestion {
     }
 
     /// The pause in place of `retry`; `None` while the link is free.
-    pub(in crate::node) fn retry(&self, retry: Duration) -> Option<Duration> {
+    pub(crate) fn retry(&self, retry: Duration) -> Option<Duration> {
         (self.doublings > 0).then(|| retry * (1 << self.doublings))
     }
 

@@ -34,7 +34,7 @@ pub(crate) struct Piece {
 }
 
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
-pub(in crate::node) struct Pieces {
+pub(crate) struct Pieces {
     to_send: VecDeque<Outgoing>,
     /// The oldest first.
     unfinished: VecDeque<Unfinished>,
@@ -61,9 +61,9 @@ impl Pieces {
     /// Cuts a message into frames of up to `longest` bytes, unless no node would take it.
     pub(super) fn split(&mut self, whole: &Outgoing, longest: usize, limits: &Limits) {
         let parts = whole.frame.chunks(longest - HEAD);
-        let count = u16::try_from(parts.len()).ok();
-        let Some(count) = count.filter(|_| whole.frame.len() <= limits.message()) else {
-            return;
+        let count = match u16::try_from(parts.len()) {
+            Ok(count) if whole.frame.len() <= limits.message() => count,
+            _ => return,
         };
         let hash = hash_of(&whole.frame);
         self.to_send.extend(parts.zip(0..count).map(|(bytes, number)| {
@@ -81,7 +81,7 @@ impl Pieces {
     }
 
     /// Returns the message that this piece completes.
-    pub(in crate::node) fn receive(
+    pub(crate) fn receive(
         &mut self,
         from: NodeId,
         frame: &[u8],

@@ -5,9 +5,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::world::{DOCUMENT, Index, Input, RESOURCE, World, id};
-use crate::bandwidth::Limiter;
+
 use crate::ids::TaskId;
-use crate::node::pause::Pauses;
+use crate::node::admission::pause::Pauses;
 use crate::node::{Node, Succession};
 use crate::output::Output;
 use crate::place::Place;
@@ -103,7 +103,7 @@ impl Machine {
             Input::Submit(metres) => {
                 let spec = TaskSpec::new(TASK, vec![Stop::at(Place::at(metres.into(), 0.0))]);
                 // It is refused if another content was here first.
-                let _ = self.node.submit(now, Task::new(spec).unwrap(), travel);
+                let _ = self.node.turn(now, travel).submit(Task::new(spec).unwrap());
             }
             Input::Ask | Input::Release => {
                 self.view.asked = (input == Input::Ask).then_some(self.seconds);
@@ -117,7 +117,7 @@ impl Machine {
                     self.view.lost_disks += 1;
                 }
                 (self.write, self.view.asked) = (None, None);
-                self.node = start(self.index, self.node.boot + 1, &self.journal, world);
+                self.node = start(self.index, self.node.boot() + 1, &self.journal, world);
                 self.node.handle_timeout(now, travel);
             }
             Input::Wait(_) => {
@@ -150,7 +150,7 @@ impl Machine {
             }
         }
         // It only counts bytes here. With its counts, every repeated answer would be a new state.
-        self.node.limiter = Limiter::default();
+        self.node.link.forget_traffic();
         if self.journal.len() > stored {
             self.memory = hash(&start(from, 2, &self.journal, world));
         }

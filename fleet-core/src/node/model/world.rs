@@ -6,7 +6,7 @@ use crate::config::Config;
 use crate::ids::NodeId;
 use crate::ledger::LeaseTerms;
 use crate::message::{Between, Message};
-use crate::node::succession::{self, SuccessionMessage};
+use crate::node::witnesses::succession::{self, SuccessionMessage};
 use crate::place::Place;
 use crate::resource::{self, Kind, Resource};
 use crate::store::{self, StoreMessage};

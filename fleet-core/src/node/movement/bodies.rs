@@ -10,21 +10,21 @@ use crate::limits::shortened_to;
 use crate::movement::{BodyNews, Message, Obstruction, Trouble};
 use crate::place::Place;
 use crate::sorted::SortedMap;
-use crate::time::Time;
+use crate::time::{Repeat, Time};
 
 /// At a robot.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(super) struct OwnBody {
     news: BodyNews,
     /// When the robot sends the news next. `None` while nothing is unusual.
-    next: Option<Time>,
+    next: Option<Repeat>,
     /// The number of the latest doubted pose that a person has confirmed.
     pub(super) confirmed: Option<u32>,
 }
 
 /// At a witness.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
-pub(super) struct Bodies(SortedMap<RobotId, Heard>);
+pub(crate) struct Bodies(SortedMap<RobotId, Heard>);
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 struct Heard {
@@ -36,8 +36,8 @@ struct Heard {
 }
 
 impl OwnBody {
-    pub(super) const fn next_timeout(&self) -> Option<Time> {
-        self.next
+    pub(super) fn next_timeout(&self) -> Option<Time> {
+        self.next.map(Repeat::next)
     }
 
     pub(super) const fn news(&self) -> &BodyNews {
@@ -46,14 +46,14 @@ impl OwnBody {
 
     /// The witness that asks has missed the end of the doubt, if there was one.
     pub(super) const fn repeat(&mut self, now: Time) {
-        self.next = Some(now);
+        self.next = Some(Repeat::at(now));
     }
 
     /// Returns whether the news is new.
     pub(super) fn set(&mut self, news: BodyNews, now: Time) -> bool {
         let is_new = news != self.news;
         if is_new {
-            (self.news, self.next) = (news, Some(now));
+            (self.news, self.next) = (news, Some(Repeat::at(now)));
         }
         is_new
     }
@@ -66,14 +66,16 @@ impl OwnBody {
         cx: &mut Context<'_>,
     ) {
         let now = cx.now.time;
-        if self.next.is_none_or(|next| now < next) {
+        if self.next.is_none_or(|next| !next.has_come(now)) {
             return;
         }
-        self.next = (self.news != BodyNews::default()).then(|| now + cx.config.heartbeat);
+        self.next = (self.news != BodyNews::default()).then(|| Repeat::at(now + cx.config.heartbeat));
         for (witness, knows_troubles) in witnesses {
-            let message = match self.news.trouble.filter(|_| knows_troubles) {
-                Some(trouble) => Message::TroubledBody(boot, now, self.news.clone(), trouble),
-                None => Message::Body(boot, now, self.news.clone()),
+            let message = match self.news.trouble {
+                Some(trouble) if knows_troubles => {
+                    Message::TroubledBody(boot, now, self.news.clone(), trouble)
+                }
+                _ => Message::Body(boot, now, self.news.clone()),
             };
             message.send(witness, cx);
         }
@@ -126,7 +128,7 @@ impl Bodies {
         Some(&self.0[&robot].news)
     }
 
-    pub(super) fn trouble(&self, robot: RobotId, now: Time, config: &Config) -> Option<Condition> {
+    pub(crate) fn trouble(&self, robot: RobotId, now: Time, config: &Config) -> Option<Condition> {
         Some(match self.of(robot, now, config)?.trouble? {
             Trouble::Fallen => Condition::Fallen,
             Trouble::Doubted(doubt) => Condition::DoubtedPose(doubt),
@@ -135,7 +137,7 @@ impl Bodies {
     }
 
     /// The restart count of `robot` and the number of its doubt, by its last news, however old that is.
-    pub(super) fn last_doubt(&self, robot: RobotId) -> Option<(u32, u32)> {
+    pub(crate) fn last_doubt(&self, robot: RobotId) -> Option<(u32, u32)> {
         let heard = self.0.get(&robot)?;
         match heard.news.trouble? {
             Trouble::Doubted(doubt) => Some((heard.stamp.0, doubt.number)),
@@ -163,7 +165,7 @@ impl Bodies {
         found.is_there.then(|| (self.0[&robot].since, found))
     }
 
-    pub(super) fn of(&self, robot: RobotId, now: Time, config: &Config) -> Option<&BodyNews> {
+    pub(crate) fn of(&self, robot: RobotId, now: Time, config: &Config) -> Option<&BodyNews> {
         let heard = self.0.get(&robot).filter(|heard| heard.is_fresh(now, config))?;
         Some(&heard.news)
     }

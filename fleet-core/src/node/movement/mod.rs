@@ -1,17 +1,21 @@
 //! A node's part in [traffic control](crate::movement): its frames, and which robots a witness listens to.
 
 mod bodies;
-mod calls;
+mod control;
 
 use alloc::boxed::Box;
 use alloc::vec::Vec;
 use core::time::Duration;
 
 use self::bodies::{Bodies, OwnBody};
-use super::Parts;
+use super::admission::process::Process;
+use super::part::Part;
+use super::resources::Resources;
+use super::robot::RobotRole;
 use crate::computation::Lendable;
 use crate::config::Config;
 use crate::context::Context;
+use crate::coordinator::Coordinator;
 use crate::features::Features;
 use crate::ids::{NodeId, RobotId};
 use crate::invalid::Invalid;
@@ -20,6 +24,7 @@ use crate::output::Event;
 use crate::place::{Place, Point};
 use crate::resource::{self, Resource};
 use crate::sorted::{SortedMap, SortedSet};
+use crate::store::Store;
 use crate::task::{Priority, Task};
 use crate::time::Time;
 
@@ -29,7 +34,7 @@ const QUESTIONS: u32 = 10;
 
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Movement {
-    pub(super) follower: Follower,
+    follower: Follower,
     /// `None` at a robot, and in a fleet without traffic control.
     leader: Option<Box<Leader>>,
     /// At a robot that may become a witness: the leader that it would begin with. To build one takes too long then.
@@ -56,14 +61,6 @@ enum Compliance {
 }
 
 impl Movement {
-    /// The node has become a witness, or is none any more.
-    pub(super) fn begin_anew(&mut self, is_witness: bool) {
-        self.leader = self.spare.clone().filter(|_| is_witness);
-        // The next step gives the leader the present resources.
-        self.resource_changes = u64::MAX;
-        (self.robots, self.bodies) = Default::default();
-    }
-
     /// Checks that traffic control, if this witness has it, can work with these `resources`.
     pub(super) fn check_resources(&self, resources: &[Resource]) -> Result<(), Invalid> {
         self.leader
@@ -77,6 +74,11 @@ impl Movement {
         obstruction.is_some_and(|found| found.is_there)
     }
 
+    /// Whether the robot's own body has fallen, doubts its pose, or is steered by hand.
+    pub(super) fn needs_person(&self) -> bool {
+        self.own_body.news().trouble.is_some()
+    }
+
     pub(super) fn computations(&mut self) -> impl Iterator<Item = &mut dyn Lendable> {
         self.leader.iter_mut().flat_map(|leader| leader.computations())
     }
@@ -85,14 +87,6 @@ impl Movement {
         if let Some(leader) = &mut self.leader {
             leader.handle_timeout(cx);
         }
-    }
-
-    pub(super) fn next_timeout(&self) -> Option<Time> {
-        let leader = self.leader.as_ref().and_then(|leader| leader.next_timeout());
-        [self.follower.next_timeout(), self.own_body.next_timeout(), leader]
-            .into_iter()
-            .flatten()
-            .min()
     }
 
     /// A witness that takes part tells a robot whether it `controls` the traffic. One is enough to make the robot keep to
@@ -149,29 +143,46 @@ impl Movement {
             .filter(|(_, compliance)| is_refused(compliance));
         refused.map(|(robot, _)| *robot).collect()
     }
+
+    /// The node has become a witness, or is none any more.
+    fn begin_anew(&mut self, leader: Option<Box<Leader>>) {
+        // The next step gives the leader the present resources.
+        (self.leader, self.resource_changes) = (leader, u64::MAX);
+        (self.robots, self.bodies) = Default::default();
+    }
 }
 
-impl Parts<'_> {
-    pub(super) fn handle_movement(&mut self, from: NodeId, message: Message, cx: &mut Context<'_>) {
-        let movement = &mut self.extensions.movement;
-        let robot = self.robot.as_mut().filter(|_| cx.config.is_witness(from));
-        match (message.unpacked(), robot) {
-            (Message::Ask, Some(_)) => movement.follower.receive_question(from, cx),
-            (Message::Answer(answer), Some(robot)) => {
+/// Keeps a robot to its grants, and lets the witness that leads plan and grant.
+pub(crate) struct MovementHandler<'a> {
+    pub(crate) movement: &'a mut Movement,
+    pub(crate) robot: &'a mut Option<RobotRole>,
+    pub(crate) coordinator: &'a mut Option<Coordinator>,
+    pub(crate) store: &'a mut Store,
+    pub(crate) me: &'a Process,
+    pub(crate) resources: &'a Resources,
+}
+
+impl MovementHandler<'_> {
+    pub(super) fn receive(&mut self, from: NodeId, message: Message, cx: &mut Context<'_>) {
+        let movement = &mut *self.movement;
+        let is_from_witness = cx.config.is_witness(from);
+        match (message.unpacked(), self.robot.as_mut()) {
+            (Message::Ask, Some(_)) if is_from_witness => movement.follower.receive_question(from, cx),
+            (Message::Answer(answer), Some(robot)) if is_from_witness => {
                 movement.follower.receive(from, &answer, robot.boot(), cx);
                 answer
                     .pace
                     .into_iter()
                     .for_each(|percent| robot.set_pace(percent, cx));
             }
-            (Message::ConfirmPose(boot, number), Some(robot)) => {
+            (Message::ConfirmPose(boot, number), Some(robot)) if is_from_witness => {
                 let own = &mut movement.own_body;
                 own.confirmed = own.confirmed.max((boot == robot.boot()).then_some(number));
                 own.repeat(cx.now.time);
             }
             (Message::Report(mut report), _) => {
                 if let Some(leader) = &mut movement.leader {
-                    let stated = self.register.features(from, report.stamp.boot);
+                    let stated = self.me.register().features(from, report.stamp.boot);
                     report.reads_limits = stated.map(|stated| stated.has(Features::LANE_LIMITS));
                     leader.receive(from.robot(), report, cx);
                     movement.note(from.robot(), Compliance::Reports(report.stamp.boot), cx);
@@ -187,23 +198,22 @@ impl Parts<'_> {
         }
     }
 
-    pub(super) fn step_movement(&mut self, cx: &mut Context<'_>) {
-        let movement = &mut self.extensions.movement;
+    pub(super) fn step(&mut self, cx: &mut Context<'_>) {
+        let movement = &mut *self.movement;
         if let Some(robot) = self.robot {
             if !movement.follower.is_on {
                 robot.keep_pace(movement.pace.told.unwrap_or(100), cx);
             }
             // Before the claim, which the leader takes by this news.
             let witnesses = cx.config.witnesses.iter().copied();
-            let witnesses =
-                witnesses.filter(|witness| !self.register.lacks_now(*witness, Features::BODY_NEWS));
-            let is_current = |witness: NodeId| !self.register.lacks_now(witness, Features::BODY_STATE);
+            let witnesses = witnesses.filter(|witness| !self.me.knows_lack(*witness, Features::BODY_NEWS));
+            let is_current = |witness: NodeId| !self.me.knows_lack(witness, Features::BODY_STATE);
             movement.own_body.send(
                 robot.boot(),
                 witnesses.map(|witness| (witness, is_current(witness))),
                 cx,
             );
-            let lacks_sizes = |witness: &NodeId| self.register.lacks_now(*witness, Features::SIZES);
+            let lacks_sizes = |witness: &NodeId| self.me.knows_lack(*witness, Features::SIZES);
             let all = cx.config.witnesses.iter().chain(&cx.config.successors).copied();
             movement.follower.hides_sightings = movement.follower.is_on && !all.clone().all(is_current);
             movement.follower.earlier = all
@@ -214,7 +224,7 @@ impl Parts<'_> {
         if let Some((leader, coordinator)) = movement.leader.as_mut().zip(self.coordinator.as_mut()) {
             // Robots report to the witness that has answered last. That must be one that can store.
             let leads = coordinator.leads(cx.now.time) && coordinator.witness().has_quorum(cx.now.time);
-            let me = leads.then_some(self.id);
+            let me = leads.then_some(self.me.id);
             let priority = |robot| {
                 let tasks = coordinator
                     .member(robot)
@@ -224,7 +234,7 @@ impl Parts<'_> {
                 priorities.max().unwrap_or(Priority::Normal)
             };
             let robot = |robot| coordinator.member(robot).map(|member| member.robot());
-            let changes = self.extensions.resources.changes;
+            let changes = self.resources.changes();
             if core::mem::replace(&mut movement.resource_changes, changes) != changes {
                 leader.set_resources(&cx.config.resources);
             }
@@ -245,8 +255,8 @@ impl Parts<'_> {
                 priority: &priority,
                 robot: &robot,
             };
-            leader.step(me, &roster, &mut self.extensions.store, cx);
-            let (bodies, queue) = (&movement.bodies, self.extensions.resources.queue());
+            leader.step(me, &roster, &mut *self.store, cx);
+            let (bodies, queue) = (&movement.bodies, self.resources.queue());
             let condition = |robot| {
                 let trouble = bodies.trouble(robot, cx.now.time, cx.config);
                 let obstacle = trouble.or_else(|| bodies.obstacle(robot, cx.now.time, cx.config));
@@ -273,4 +283,26 @@ fn stay_at<'a>(goal: Point, tasks: impl Iterator<Item = &'a Task>, config: &Conf
     let charges = config.chargers.contains(&place)
         || resource::chargers(&config.resources).any(|it| it.stops.contains(&place));
     stay.unwrap_or((if charges { Duration::MAX } else { Duration::ZERO }, None))
+}
+
+impl Part for Movement {
+    fn next_timeout(&self) -> Option<Time> {
+        let leader = self.leader.as_ref().and_then(|leader| leader.next_timeout());
+        [self.follower.next_timeout(), self.own_body.next_timeout(), leader]
+            .into_iter()
+            .flatten()
+            .min()
+    }
+
+    fn set_process(&mut self, process: u64) {
+        self.follower.process = process;
+    }
+
+    fn take_seat(&mut self) {
+        self.begin_anew(self.spare.clone());
+    }
+
+    fn give_up_seat(&mut self, _: RobotId, _: &Store) {
+        self.begin_anew(None);
+    }
 }

@@ -3,27 +3,28 @@
 use alloc::boxed::Box;
 use alloc::vec::Vec;
 
+use super::confirmation::{ConfirmationId, Subject};
+use super::task_change::ChangeId;
 use crate::ids::{NodeId, RobotId, TaskId};
-use crate::node::{ChangeId, ConfirmationId, Subject};
 use crate::orders::{Outcome, Progress, Refusal, Stage, TaskOutcome};
 use crate::sorted::SortedSet;
 use crate::task::Task;
 
 /// What an order has done here, and what a majority has yet to store of that.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
-pub(super) struct Effect {
-    pub(super) outcome: Outcome,
+pub(crate) struct Effect {
+    pub(crate) outcome: Outcome,
     /// What must happen before the outcome is whole.
-    pub(super) awaited: Vec<Awaited>,
-    pub(super) subjects: Vec<Subject>,
-    pub(super) confirmation: Option<ConfirmationId>,
+    pub(crate) awaited: Vec<Awaited>,
+    pub(crate) subjects: Vec<Subject>,
+    pub(crate) confirmation: Option<ConfirmationId>,
     /// The witnesses that have the changed halts, until they are a majority.
-    pub(super) halts: Option<SortedSet<NodeId>>,
+    pub(crate) halts: Option<SortedSet<NodeId>>,
 }
 
 /// The number is the task's index in the outcome.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub(super) enum Awaited {
+pub(crate) enum Awaited {
     Accepted(usize, Box<Task>),
     Ended(usize),
     Changed(usize, ChangeId),
@@ -33,7 +34,7 @@ pub(super) enum Awaited {
 }
 
 /// Why a command is not done.
-pub(super) enum Hitch {
+pub(crate) enum Hitch {
     Later(Stage),
     Hindered(Refusal),
     Refused(Refusal),
@@ -46,13 +47,13 @@ impl From<Refusal> for Hitch {
 }
 
 impl Effect {
-    pub(super) fn await_task(&mut self, task: TaskId, awaited: impl FnOnce(usize) -> Awaited) {
+    pub(crate) fn await_task(&mut self, task: TaskId, awaited: impl FnOnce(usize) -> Awaited) {
         self.awaited.push(awaited(self.outcome.tasks.len()));
         self.outcome.tasks.push((task, TaskOutcome::Pending));
     }
 
     /// Runs `command` for one task of many. A refusal is of that task alone.
-    pub(super) fn for_task(
+    pub(crate) fn for_task(
         &mut self,
         task: TaskId,
         command: impl FnOnce(&mut Self) -> Result<(), Hitch>,
@@ -65,7 +66,7 @@ impl Effect {
     }
 
     /// Returns the effect if its outcome is whole, else the progress. An effect that still waits is left in `begun`.
-    pub(super) fn conclude(
+    pub(crate) fn conclude(
         mut self,
         result: Result<(), Hitch>,
         begun: &mut Option<Effect>,
@@ -95,7 +96,16 @@ impl Effect {
         }))
     }
 
-    pub(super) const fn is_confirmed(&self) -> bool {
+    pub(crate) const fn is_confirmed(&self) -> bool {
         self.subjects.is_empty() && self.halts.is_none()
+    }
+}
+
+pub(crate) const fn done(outcome: Outcome, is_repeated: bool) -> Progress {
+    Progress {
+        stage: Stage::Done,
+        outcome,
+        is_new: false,
+        is_repeated,
     }
 }

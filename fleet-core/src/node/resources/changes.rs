@@ -9,14 +9,11 @@ use alloc::vec::Vec;
 
 use super::Resources;
 use super::claim::Claim;
+use crate::config::Config;
 use crate::context::Context;
-
-use crate::node::Node;
-use crate::place::Place;
 use crate::resource::{self, Change, Purpose, Resource, User, find};
 use crate::settings::{Key, Section, SettingsError, invalid};
 use crate::time::Time;
-use crate::travel::Travel;
 
 /// A body without a lease is left behind after this many heartbeats. Until then its report may be on the way.
 const PATIENCE: u32 = 2;
@@ -28,7 +25,7 @@ fn outdated<'a>(before: &'a [Resource], after: &'a [Resource]) -> impl Iterator<
 
 impl Resources {
     /// The node has other resources from now on. Its next step acts on that.
-    pub(in crate::node) fn change(&mut self, before: &[Resource], after: &[Resource]) {
+    pub(crate) fn change(&mut self, before: &[Resource], after: &[Resource]) {
         if before == after {
             return;
         }
@@ -68,39 +65,20 @@ impl Resources {
                 .narrow_way(|name| kept.iter().any(|kept| kept == name), cx);
         }
     }
-}
 
-impl Node {
-    /// How often the node's resources have changed.
-    pub(crate) const fn resource_changes(&self) -> u64 {
-        self.extensions.resources.changes
-    }
-
-    /// Whether the robot holds all that it needs to drive on to `goal`.
-    pub(crate) fn holds_way_to(&self, now: Time, goal: Place, travel: &mut dyn Travel) -> bool {
-        let held = [Purpose::Way, Purpose::Charging].map(|purpose| self.resource_permit(&purpose, now));
-        let is_held = |name: &str| held.iter().flatten().any(|grant| grant.slot(name).is_some());
-        self.body().is_some_and(|robot| {
-            resource::is_open(
-                &self.config().resources,
-                [robot.pose().place, goal],
-                is_held,
-                travel,
-            )
-        })
-    }
-
-    /// Checks that this witness may replace the resources that the settings add, `before`, by those `after`.
-    pub(in crate::node) fn check_resources(
+    /// Checks that this witness may replace the resources that the settings add, `before`, by those `after`. If any is new,
+    /// returns all resources that the fleet would have.
+    pub(crate) fn check_change(
         &self,
+        [before, after]: [&[Resource]; 2],
         now: Time,
-        before: &[Resource],
-        after: &[Resource],
-    ) -> Result<(), SettingsError> {
+        config: &Config,
+        live: &Config,
+    ) -> Result<Option<Vec<Resource>>, SettingsError> {
         let refuse =
             |it: &Resource, why: String| Err(invalid(Key::Site(Section::Resource, it.name.clone()), why));
         for new in outdated(after, before) {
-            if find(&self.config.resources, &new.name).is_some() {
+            if find(&config.resources, &new.name).is_some() {
                 return refuse(
                     new,
                     "the orchestrators' files have a resource of this name: choose another".into(),
@@ -108,9 +86,9 @@ impl Node {
             }
         }
         // A hold and a body are facts. Only a person who knows of them may end them.
-        let is_left = |user: &&User| user.slot.is_none() && user.time >= self.config.heartbeat * PATIENCE;
-        for old in outdated(before, after).filter(|old| find(&self.config.resources, &old.name).is_none()) {
-            let usage = self.usage_of(old, now);
+        let is_left = |user: &&User| user.slot.is_none() && user.time >= config.heartbeat * PATIENCE;
+        for old in outdated(before, after).filter(|old| find(&config.resources, &old.name).is_none()) {
+            let usage = self.witness.usage(old, now, live);
             let mut users = usage.holders.iter().chain(&usage.waiting);
             if let Some(robot) = users.find_map(|user| user.watched.as_ref()) {
                 return refuse(old, format!("is held for {robot}: release it first"));
@@ -135,12 +113,10 @@ impl Node {
             }
         }
         if outdated(after, before).next().is_none() {
-            return Ok(());
+            return Ok(None);
         }
-        let mut all = self.config.resources.clone();
+        let mut all = config.resources.clone();
         resource::extend(&mut all, after);
-        resource::check(&all)
-            .and_then(|()| self.extensions.movement.check_resources(&all))
-            .map_err(|error| invalid("resource", format!("with those of the files: {error}")))
+        Ok(Some(all))
     }
 }

@@ -98,7 +98,7 @@ impl Claim {
     }
 
     pub(super) fn permit(&self, now: Time) -> Option<&Grant> {
-        self.grant().filter(|_| now < self.until)
+        if now < self.until { self.grant() } else { None }
     }
 
     /// When the lease ends, once it has begun.

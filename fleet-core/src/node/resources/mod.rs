@@ -1,11 +1,11 @@
 //! A node's part in sharing [resources](crate::resource): its frames and journal entries.
 
-mod calls;
 mod changes;
 mod claim;
 mod claimed_slots;
 mod occupants;
 mod passage;
+mod permits;
 mod reporter;
 mod requests;
 mod robot;
@@ -16,22 +16,28 @@ mod witness;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::Parts;
+use self::reporter::Reporter;
+use self::requests::Requests;
+use self::versions::Versions;
+use self::witness::Witness;
+use super::admission::process::Process;
+use super::part::Part;
+use super::robot::RobotRole;
 use crate::context::Context;
+use crate::coordinator::Coordinator;
 use crate::ids::{NodeId, RobotId};
 use crate::ledger::Entry;
+use crate::movement::Follower;
 use crate::resource::{
     Guide, Kind, Message, Presence, PresenceMessage, Purpose, Queue, Record, Resource, Usage, find,
 };
+use crate::settings::FleetSettings;
 use crate::sorted::SortedSet;
-use crate::time::Time;
-use reporter::Reporter;
-use requests::Requests;
-use versions::Versions;
-use witness::Witness;
+use crate::store::Store;
+use crate::time::{Repeat, Time};
 
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
-pub(super) struct Resources {
+pub(crate) struct Resources {
     requests: Requests,
     witness: Witness,
     guide: Guide,
@@ -41,7 +47,7 @@ pub(super) struct Resources {
     /// Before this time the robot asks for no charger, because it had no way to the last one, or to any.
     next_charger: Time,
     /// How often the resources have changed, and those whose requests the robot has yet to end.
-    pub(super) changes: u64,
+    changes: u64,
     outdated: SortedSet<String>,
     versions: Versions,
 }
@@ -60,25 +66,6 @@ impl Resources {
     /// After the last resource is gone, releases and reports must still end what was granted.
     const fn is_unused(&self, config: &crate::config::Config) -> bool {
         config.resources.is_empty() && self.changes == 0
-    }
-
-    pub(super) fn recover(&mut self, entries: &mut Vec<Entry>) {
-        for entry in entries.extract_if(.., |entry| {
-            matches!(entry, Entry::Resource(_) | Entry::Presence(_))
-        }) {
-            match entry {
-                Entry::Resource(Record(stored)) => self.witness.recover(stored),
-                Entry::Presence(record) => self.witness.occupants.recover(record),
-                _ => {}
-            }
-        }
-    }
-
-    pub(super) fn memory(&self) -> impl Iterator<Item = Entry> + '_ {
-        self.witness
-            .memory()
-            .map(|stored| Entry::Resource(Record(stored)))
-            .chain(self.witness.occupants.memory().map(Entry::Presence))
     }
 
     /// The application has told a pose, which `is_valid` or not.
@@ -108,20 +95,9 @@ impl Resources {
         self.witness.queue()
     }
 
-    pub(super) fn next_timeout(&self) -> Option<Time> {
-        [self.requests.next, self.reporter.next, self.witness.next]
-            .into_iter()
-            .flatten()
-            .min()
-    }
-
     /// Leases end on time even while the node may not talk to the others.
     pub(super) const fn next_of_requests(&self) -> Option<Time> {
         self.requests.next
-    }
-
-    pub(super) const fn set_process(&mut self, process: u64) {
-        self.requests.process = process;
     }
 
     /// The node stops taking part in its fleet.
@@ -135,52 +111,75 @@ impl Resources {
         self.witness.next = None;
     }
 
-    /// The node has become a witness, or is none any more.
-    pub(super) fn forget_as_witness(&mut self) {
-        (self.witness, self.versions) = Default::default();
-    }
-
     pub(super) fn can_complete_change(&self, config: &crate::config::Config) -> bool {
         config.resources.is_empty() || self.witness.knows_epoch_bound(config)
     }
-}
 
-impl Parts<'_> {
-    pub(super) fn handle_resources(
+    /// How often the resources have changed.
+    pub(super) const fn changes(&self) -> u64 {
+        self.changes
+    }
+
+    /// A witness takes news of the bodies in the resources.
+    pub(super) fn receive_bodies(
         &mut self,
         from: NodeId,
-        (edition, message): (u32, Message),
+        message: PresenceMessage,
+        coordinator: &Coordinator,
         cx: &mut Context<'_>,
     ) {
+        if !self.is_unused(cx.config) {
+            self.witness
+                .receive_bodies(from, message, coordinator.witness().boot(), cx);
+        }
+    }
+}
+
+/// Asks for resources at a robot, and grants them at a witness.
+pub(crate) struct ResourceHandler<'a> {
+    pub(crate) resources: &'a mut Resources,
+    pub(crate) robot: &'a mut Option<RobotRole>,
+    pub(crate) coordinator: &'a mut Option<Coordinator>,
+    pub(crate) me: &'a Process,
+    pub(crate) settings: &'a FleetSettings,
+    pub(crate) follower: &'a Follower,
+}
+
+impl ResourceHandler<'_> {
+    pub(super) fn receive(&mut self, from: NodeId, (edition, message): (u32, Message), cx: &mut Context<'_>) {
         // Only the majorities of one edition and the next are sure to meet.
-        if edition != cx.config.edition || self.extensions.resources.is_unused(cx.config) {
+        if edition != cx.config.edition || self.resources.is_unused(cx.config) {
             return;
         }
         let Resources {
             requests, witness, ..
-        } = &mut self.extensions.resources;
+        } = &mut *self.resources;
         match (message, &mut *self.coordinator) {
             (Message::Answer(ticket, answer), _) if cx.config.is_witness(from) => {
                 requests.receive(from, ticket, answer, cx)
             }
             (Message::Chargers(bookings), _) => {
-                if let Some(robot) = self.robot.as_mut().filter(|_| cx.config.is_witness(from)) {
+                if let Some(robot) = self.robot.as_mut()
+                    && cx.config.is_witness(from)
+                {
                     robot.receive_bookings(&bookings, cx);
                 }
             }
-            (message, Some(coordinator)) => witness.handle(from, message, coordinator, self.register, cx),
+            (message, Some(coordinator)) => {
+                witness.handle(from, message, coordinator, self.me.register(), cx)
+            }
             _ => {}
         }
     }
 
-    pub(super) fn handle_presence(&mut self, from: NodeId, message: PresenceMessage, cx: &mut Context<'_>) {
-        let resources = &mut self.extensions.resources;
+    pub(super) fn receive_presence(&mut self, from: NodeId, message: PresenceMessage, cx: &mut Context<'_>) {
+        let resources = &mut *self.resources;
         if resources.is_unused(cx.config) {
             return;
         }
         match (message, self.robot.as_ref(), self.coordinator.as_ref()) {
             (PresenceMessage::AskVersion, Some(robot), _) if cx.config.is_witness(from) => {
-                let version = self.extensions.settings.settings.placed().version;
+                let version = self.settings.placed().version;
                 send::send_presence(from, &PresenceMessage::Version(robot.boot(), version), cx);
             }
             (PresenceMessage::Version(boot, version), ..) => {
@@ -195,39 +194,77 @@ impl Parts<'_> {
             (PresenceMessage::AskSlots, Some(_), _) if cx.config.is_witness(from) => {
                 resources.reporter.slot_askers.insert(from);
             }
-            (message, _, Some(coordinator)) => {
-                let boot = coordinator.witness().boot();
-                resources.witness.receive_bodies(from, message, boot, cx);
-            }
+            (message, _, Some(coordinator)) => resources.receive_bodies(from, message, coordinator, cx),
             _ => {}
         }
     }
 
     /// Whether this start of a robot knows the resources of the fleet's settings, or may still take its time.
     pub(super) fn knows_resources(&mut self, robot: RobotId, boot: u32, cx: &mut Context<'_>) -> bool {
-        let placed = self.extensions.settings.settings.placed();
-        let Some(coordinator) = self.coordinator.as_ref().filter(|_| !placed.resources.is_empty()) else {
-            return true;
+        let placed = self.settings.placed();
+        let member = match self.coordinator.as_ref() {
+            Some(coordinator) if !placed.resources.is_empty() => coordinator.member(robot),
+            _ => return true,
         };
-        let member = coordinator.member(robot);
         let is_at_work = member.is_some_and(|member| member.is_alive() && member.boot() == boot);
-        let versions = &mut self.extensions.resources.versions;
+        let versions = &mut self.resources.versions;
         versions.admits((robot, boot), placed.version, is_at_work, cx)
     }
 
     #[inline]
-    pub(super) fn step_resources(&mut self, is_admitted: bool, cx: &mut Context<'_>) {
-        if self.extensions.resources.is_unused(cx.config) {
+    pub(super) fn step(&mut self, cx: &mut Context<'_>) {
+        if self.resources.is_unused(cx.config) {
             return;
         }
-        self.extensions.resources.drop_outdated(cx);
-        self.extensions.resources.reporter.is_unplaced = self.extensions.movement.follower.may_be_elsewhere();
+        self.resources.drop_outdated(cx);
+        self.resources.reporter.is_unplaced = self.follower.may_be_elsewhere();
+        let is_admitted = self.me.is_admitted();
         self.step_requests(is_admitted, cx);
-        if let Some(coordinator) = self.coordinator.as_ref().filter(|_| is_admitted) {
+        if is_admitted && let Some(coordinator) = self.coordinator.as_ref() {
             let Resources {
                 requests, witness, ..
-            } = &mut self.extensions.resources;
-            witness.step(coordinator, self.register, &requests.watched, cx);
+            } = &mut *self.resources;
+            witness.step(coordinator, self.me.register(), &requests.watched, cx);
         }
+    }
+}
+
+impl Part for Resources {
+    fn next_timeout(&self) -> Option<Time> {
+        let repeats = self.reporter.next.into_iter().chain(self.witness.next);
+        repeats.map(Repeat::next).chain(self.requests.next).min()
+    }
+
+    fn recover(&mut self, entries: &mut Vec<Entry>) {
+        for entry in entries.extract_if(.., |entry| {
+            matches!(entry, Entry::Resource(_) | Entry::Presence(_))
+        }) {
+            match entry {
+                Entry::Resource(Record(stored)) => self.witness.recover(stored),
+                Entry::Presence(record) => self.witness.occupants.recover(record),
+                _ => {}
+            }
+        }
+    }
+
+    fn memory(&self, entries: &mut Vec<Entry>) {
+        entries.extend(
+            self.witness
+                .memory()
+                .map(|stored| Entry::Resource(Record(stored))),
+        );
+        entries.extend(self.witness.occupants.memory().map(Entry::Presence));
+    }
+
+    fn set_process(&mut self, process: u64) {
+        self.requests.process = process;
+    }
+
+    fn take_seat(&mut self) {
+        (self.witness, self.versions) = Default::default();
+    }
+
+    fn give_up_seat(&mut self, _: RobotId, _: &Store) {
+        (self.witness, self.versions) = Default::default();
     }
 }

@@ -6,19 +6,19 @@ use alloc::vec::Vec;
 use super::send::send_presence;
 use crate::config::Config;
 use crate::context::Context;
+use crate::coordinator::Coordinator;
 use crate::features::Features;
 use crate::ids::NodeId;
 use crate::ledger::Entry;
 use crate::membership::{HaltState, Member};
-use crate::node::register::Register;
+use crate::node::admission::register::Register;
 use crate::planted::{self, Bug};
 use crate::resource::{
     self, Bounds, Grant, Occupancy, Occupant, Position, Presence, PresenceMessage, PresenceRecord, Request,
     Stage, Stall, Stamp, Table,
 };
 use crate::sorted::{SortedMap, SortedSet};
-use crate::strategy::Coordinator;
-use crate::time::Time;
+use crate::time::{Repeat, Time};
 
 /// A body counts as stuck after this many heartbeats without a lease. Until then its report may be on the way.
 const PATIENCE: u32 = 2;
@@ -30,8 +30,8 @@ pub(super) struct Occupants {
     occupancy: Occupancy,
     contacts: SortedMap<NodeId, Contact>,
     learners: SortedMap<NodeId, Learner>,
-    next_question: Time,
-    next_slot_question: Time,
+    next_question: Repeat,
+    next_slot_question: Repeat,
 }
 
 /// How a robot answers.
@@ -100,7 +100,7 @@ impl Occupants {
 
     fn stall(&self, robot: NodeId, now: Time) -> Option<Stall> {
         let (_, stall, until) = self.contacts.get(&robot)?.report?;
-        stall.filter(|_| now < until)
+        if now < until { stall } else { None }
     }
 
     /// Whether the bodies leave room for the `grant` that `request` claims or renews.
@@ -245,7 +245,7 @@ impl Occupants {
             let features = member.and_then(|member| register.features(robot, member.boot()));
             if features.is_none_or(|features| features.has(Features::SLOTS)) {
                 send_presence(robot, &PresenceMessage::AskSlots, cx);
-                self.next_slot_question = cx.now.time + cx.config.heartbeat;
+                self.next_slot_question = Repeat::at(cx.now.time + cx.config.heartbeat);
             }
         }
     }
@@ -264,16 +264,15 @@ impl Occupants {
             lapsed.extend((!table.has_leased(it.robot, it.resource, now)).then_some(it.robot));
             crowding.extend(it.keeps_several_slots().then_some(it.robot));
         }
-        if now >= self.next_slot_question {
+        if self.next_slot_question.has_come(now) {
             self.ask_for_slots(&crowding, coordinator, register, cx);
         }
         for (robot, contact) in &mut self.contacts {
-            contact.lapsed = contact.lapsed.filter(|_| lapsed.contains(robot));
+            if !lapsed.contains(robot) {
+                contact.lapsed = None;
+            }
         }
-        let asks = !lapsed.is_empty() && now >= self.next_question;
-        if asks {
-            self.next_question = now + config.heartbeat;
-        }
+        let asks = !lapsed.is_empty() && self.next_question.is_due(now, config.heartbeat);
         for robot in lapsed {
             let member = coordinator.member(robot.robot());
             let heard = member.filter(|member| member.is_responsive(now, config));

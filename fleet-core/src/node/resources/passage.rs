@@ -6,9 +6,9 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::ResourceHandler;
 use crate::context::Context;
 use crate::movement::{Path, Way, nearest_on, reaches};
-use crate::node::Parts;
 use crate::place::Point;
 use crate::resource::{Kind, Need, Purpose, Resource};
 use crate::sorted::SortedSet;
@@ -20,19 +20,15 @@ const MARGIN: f64 = 0.005;
 
 type Names<'a> = SortedSet<&'a String>;
 
-impl Parts<'_> {
+impl ResourceHandler<'_> {
     /// Returns the part of `way` for which the robot holds the resources. Asks for those that it needs next, and lets go
     /// of those behind it.
-    pub(in crate::node) fn through_resources(
-        &mut self,
-        mut way: Way,
-        is_still: bool,
-        cx: &mut Context<'_>,
-    ) -> Way {
-        let tolerance = self.extensions.movement.follower.tolerance();
-        let (resources, requests) = (&cx.config.resources, &mut self.extensions.resources.requests);
-        let Some(robot) = self.robot.as_ref().filter(|_| !resources.is_empty()) else {
-            return way;
+    pub(crate) fn through_resources(&mut self, mut way: Way, is_still: bool, cx: &mut Context<'_>) -> Way {
+        let tolerance = self.follower.tolerance();
+        let (resources, requests) = (&cx.config.resources, &mut self.resources.requests);
+        let robot = match self.robot.as_ref() {
+            Some(robot) if !resources.is_empty() => robot,
+            _ => return way,
         };
         let slots = |purpose| {
             let grant = requests.get(&purpose).and_then(|claim| claim.permit(cx.now.time));
@@ -77,7 +73,9 @@ impl Parts<'_> {
         }
         let is_held = |names: &&Names<'_>| names.iter().all(|name| held.contains(name));
         let free = needs.iter().take_while(is_held).count();
-        if let Some(next) = needs.first().filter(|_| free == 0) {
+        if free == 0
+            && let Some(next) = needs.first()
+        {
             let mut names = next.clone();
             // One lease for a whole passage saves stops within it.
             needs

@@ -10,7 +10,7 @@ use crate::node::robot::RobotRole;
 use crate::place::Place;
 use crate::resource::{self, Position, PresenceMessage, Purpose, Stall, Stamp};
 use crate::sorted::{SortedMap, SortedSet};
-use crate::time::Time;
+use crate::time::{Repeat, Time};
 
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Reporter {
@@ -32,7 +32,7 @@ pub(super) struct Reporter {
     /// No question is answered before this time.
     quiet_until: Time,
     /// When the report is repeated. `None` while the robot is outside, and free to move.
-    pub(super) next: Option<Time>,
+    pub(super) next: Option<Repeat>,
 }
 
 impl Reporter {
@@ -48,7 +48,7 @@ impl Reporter {
         }
         // A late report draws a question, and each answer goes to all witnesses: unchecked, they would multiply.
         let at = now.max(self.quiet_until);
-        self.next = Some(self.next.map_or(at, |next| next.min(at)));
+        self.next.get_or_insert(Repeat::at(at)).bring_forward(at);
     }
 
     /// Reports what has changed. Without `may_send` the report is dropped, as if the network had lost it.
@@ -65,18 +65,18 @@ impl Reporter {
             at: now,
         };
         requests.own_slots().for_each(|slot| self.claimed.add(slot));
-        for witness in core::mem::take(&mut self.slot_askers).iter().filter(|_| may_send) {
-            send_presence(
-                *witness,
-                &PresenceMessage::Slots(stamp, self.claimed.by_resource()),
-                cx,
-            );
+        let askers = core::mem::take(&mut self.slot_askers);
+        if may_send {
+            for witness in askers {
+                let slots = PresenceMessage::Slots(stamp, self.claimed.by_resource());
+                send_presence(witness, &slots, cx);
+            }
         }
         self.failed_at.take_if(|place| !resource::is_near(*place, here));
         // The leader serves a robot that is inside a resource out of turn, but only by a report from the time of its request.
         let waits_since = requests.get(&Purpose::Way).and_then(Claim::waits_since);
         let asks_anew = waits_since.is_some_and(|since| since > self.told_at);
-        let is_due = self.next.is_some_and(|next| next <= now || asks_anew);
+        let is_due = self.next.is_some_and(|next| next.has_come(now) || asks_anew);
         let is_unsure = self.has_pose.is_none_or(|has_pose| has_pose && self.is_unplaced);
         if is_unsure && !is_due {
             return;
@@ -88,11 +88,13 @@ impl Reporter {
         if position == self.told && !is_due {
             return;
         }
-        self.next = (position != Position::default()).then(|| now + cx.config.heartbeat);
+        self.next = (position != Position::default()).then(|| Repeat::at(now + cx.config.heartbeat));
         (self.told, self.told_at, self.quiet_until) = (position.clone(), now, now + cx.config.retry);
-        let report = PresenceMessage::Report(stamp, position);
-        for witness in cx.config.quorum().all().iter().filter(|_| may_send) {
-            send_presence(*witness, &report, cx);
+        if may_send {
+            let report = PresenceMessage::Report(stamp, position);
+            for witness in cx.config.quorum().all() {
+                send_presence(*witness, &report, cx);
+            }
         }
     }
 

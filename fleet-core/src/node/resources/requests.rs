@@ -12,7 +12,7 @@ use crate::output::{Event, Outbox};
 use crate::resource::{Answer, Change, Message, Need, Purpose, Slot, Ticket};
 use crate::sorted::SortedMap;
 use crate::task::Priority;
-use crate::time::Time;
+use crate::time::{Repeat, Time};
 
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Requests {
@@ -35,7 +35,7 @@ pub(super) struct Requests {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 struct Release {
     unanswered: Vec<NodeId>,
-    next: Time,
+    repeat: Repeat,
     until: Time,
 }
 
@@ -127,7 +127,7 @@ impl Requests {
     fn release_ticket(&mut self, ticket: Ticket, cx: &Context<'_>) {
         let release = Release {
             unanswered: cx.config.quorum().all().to_vec(),
-            next: cx.now.time,
+            repeat: Repeat::at(cx.now.time),
             until: cx.now.time + cx.config.lease.guard(),
         };
         self.releases.insert(ticket, release);
@@ -150,10 +150,8 @@ impl Requests {
     }
 
     pub(super) fn receive(&mut self, from: NodeId, ticket: Ticket, answer: Answer, cx: &mut Context<'_>) {
-        if let Some(release) = self
-            .releases
-            .get_mut(&ticket)
-            .filter(|_| answer == Answer::Released)
+        if answer == Answer::Released
+            && let Some(release) = self.releases.get_mut(&ticket)
         {
             release.unanswered.retain(|witness| *witness != from);
         } else if let Some((purpose, claim)) =
@@ -194,17 +192,15 @@ impl Requests {
         }
         self.follow_watched(boot, cx);
         let requests = self.due_requests(boot, cx);
-        // Releases go first, so that a node does not queue behind itself.
-        for (to, message) in self
-            .due_releases(cx)
-            .into_iter()
-            .chain(requests)
-            .filter(|_| may_send)
-        {
-            send(to, &message, cx);
+        let releases = self.due_releases(cx);
+        if may_send {
+            // Releases go first, so that a node does not queue behind itself.
+            for (to, message) in releases.into_iter().chain(requests) {
+                send(to, &message, cx);
+            }
         }
         let claims = self.claims.values().map(|claim| claim.next(now, cx.config).0);
-        let releases = self.releases.values().map(|release| release.next);
+        let releases = self.releases.values().map(|release| release.repeat.next());
         self.next = claims.chain(releases).chain(self.watched.values().copied()).min();
     }
 
@@ -247,18 +243,11 @@ impl Requests {
         let (now, mut messages) = (cx.now.time, Vec::new());
         self.releases
             .retain(|_, release| !release.unanswered.is_empty() && now < release.until);
-        for (ticket, release) in self
-            .releases
-            .iter_mut()
-            .filter(|(_, release)| release.next <= now)
-        {
-            release.next = now + cx.config.retry;
-            messages.extend(
-                release
-                    .unanswered
-                    .iter()
-                    .map(|to| (*to, Message::Release(*ticket))),
-            );
+        for (ticket, release) in &mut self.releases {
+            if release.repeat.is_due(now, cx.config.retry) {
+                let unanswered = release.unanswered.iter();
+                messages.extend(unanswered.map(|to| (*to, Message::Release(*ticket))));
+            }
         }
         messages
     }
@@ -273,8 +262,10 @@ const fn watched(purpose: &Purpose) -> Option<&String> {
 
 /// The body stands within `stopping`, and the node has its pose a moment later.
 fn braking(purpose: &Purpose, claim: &Claim, now: Time, config: &Config) -> Vec<(String, Time)> {
-    let grant = claim.grant().filter(|_| watched(purpose).is_none());
-    let slots = grant.iter().flat_map(|grant| &grant.slots);
+    if watched(purpose).is_some() {
+        return Vec::new();
+    }
+    let slots = claim.grant().into_iter().flat_map(|grant| &grant.slots);
     slots
         .map(|slot| (slot.resource.clone(), now + config.stopping + config.heartbeat))
         .collect()

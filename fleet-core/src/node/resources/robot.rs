@@ -2,10 +2,9 @@
 
 use core::time::Duration;
 
-use super::Resources;
 use super::claim::Claim;
+use super::{ResourceHandler, Resources};
 use crate::context::Context;
-use crate::node::Parts;
 use crate::node::robot::RobotRole;
 use crate::output::Event;
 use crate::place::Place;
@@ -16,12 +15,12 @@ use crate::time::Time;
 /// How long a robot leaves the chargers to others when the map has no path to the one that it got.
 const CHARGER_PAUSE: Duration = Duration::from_secs(30);
 
-impl Parts<'_> {
-    pub(super) fn next_move(&mut self, goal: Option<Place>, cx: &mut Context<'_>) -> Move {
+impl ResourceHandler<'_> {
+    pub(crate) fn next_move(&mut self, goal: Option<Place>, cx: &mut Context<'_>) -> Move {
         if self.expire_requests(cx) {
             return Move::Wait;
         }
-        let (Some(robot), resources) = (self.robot.as_ref(), &mut self.extensions.resources) else {
+        let (Some(robot), resources) = (self.robot.as_ref(), &mut *self.resources) else {
             return Move::Direct;
         };
         // An application that asks for a way relies on the pose that it has created the node with.
@@ -34,16 +33,16 @@ impl Parts<'_> {
         resources.next_move(robot, goal, cx)
     }
 
-    pub(super) fn cannot_leave(&mut self, cx: &mut Context<'_>) {
+    pub(crate) fn cannot_leave(&mut self, cx: &mut Context<'_>) {
         if let Some(robot) = self.robot.as_ref() {
-            self.extensions.resources.reporter.failed_at = Some(robot.state().pose().place);
-            self.extensions.resources.let_go(robot, cx);
+            self.resources.reporter.failed_at = Some(robot.state().pose().place);
+            self.resources.let_go(robot, cx);
         }
     }
 
     pub(super) fn step_requests(&mut self, is_admitted: bool, cx: &mut Context<'_>) {
         self.expire_requests(cx);
-        let resources = &mut self.extensions.resources;
+        let resources = &mut *self.resources;
         if let Some(robot) = self.robot.as_mut() {
             resources.follow_battery(robot, cx);
             resources.follow_halt(robot, cx);
@@ -53,14 +52,14 @@ impl Parts<'_> {
                 .reporter
                 .step(robot, &resources.requests, is_admitted, cx);
         }
-        resources.requests.step(self.boot, is_admitted, cx);
+        resources.requests.step(self.me.boot, is_admitted, cx);
     }
 
     /// Returns whether the robot must stop.
     fn expire_requests(&mut self, cx: &mut Context<'_>) -> bool {
-        let must_stop = self.extensions.resources.requests.expire(cx);
-        if let Some(robot) = self.robot.as_mut().filter(|_| must_stop) {
-            self.extensions.resources.sent_to_charger = false;
+        let must_stop = self.resources.requests.expire(cx);
+        if must_stop && let Some(robot) = self.robot.as_mut() {
+            self.resources.sent_to_charger = false;
             robot.lose_resource(cx);
         }
         must_stop

@@ -7,18 +7,18 @@ use super::occupants::Occupants;
 use super::send::send;
 use crate::config::Config;
 use crate::context::Context;
+use crate::coordinator::Coordinator;
 use crate::features::Features;
 use crate::ids::NodeId;
 use crate::ledger::Entry;
-use crate::node::register::Register;
+use crate::node::admission::register::Register;
 use crate::resource::{
     self, Answer, End, EpochBound, Kind, Message, Need, PresenceMessage, Queue, Record, Request, Resource,
     Stage, Stored, Table, Usage, User,
 };
 use crate::robot::Robot;
 use crate::sorted::SortedMap;
-use crate::strategy::Coordinator;
-use crate::time::Time;
+use crate::time::{Repeat, Time};
 use crate::transport::{Class, Destination};
 use crate::travel::way;
 
@@ -33,8 +33,8 @@ pub(super) struct Witness {
     has_started: bool,
     /// Whether the witness has worked without resources, so that it may have missed grants of the others.
     pub(super) is_late: bool,
-    next_bookings: Time,
-    pub(super) next: Option<Time>,
+    bookings: Repeat,
+    pub(super) next: Option<Repeat>,
 }
 
 impl Witness {
@@ -267,9 +267,8 @@ impl Witness {
             self.next = None;
             return;
         }
-        let is_due = self.next.is_none_or(|next| next <= now);
+        let is_due = self.next.get_or_insert_default().is_due(now, cx.config.retry);
         if is_due {
-            self.next = Some(now + cx.config.retry);
             self.queue.expire(now);
             self.occupants.step(&self.table, coordinator, register, cx);
             if must_ask {
@@ -320,10 +319,9 @@ impl Witness {
     }
 
     fn send_bookings(&mut self, me: NodeId, cx: &mut Context<'_>) {
-        if cx.now.time < self.next_bookings {
+        if !self.bookings.is_due(cx.now.time, cx.config.heartbeat) {
             return;
         }
-        self.next_bookings = cx.now.time + cx.config.heartbeat;
         let occupants = self.occupants.list(&self.table, cx.now.time, cx.config);
         let Some(bookings) = self.queue.bookings(&cx.config.resources, &occupants, cx.now.time) else {
             return;

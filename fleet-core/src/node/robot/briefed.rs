@@ -53,10 +53,8 @@ impl Briefed {
             self.ways_heard = now;
         }
         // One table may be lost.
-        let known = self
-            .holdups
-            .as_ref()
-            .filter(|_| now.since(self.ways_heard) < 2 * WAYS_PERIOD + WAYS_PERIOD / 2);
+        let is_fresh = now.since(self.ways_heard) < 2 * WAYS_PERIOD + WAYS_PERIOD / 2;
+        let known = if is_fresh { self.holdups.as_ref() } else { None };
         let ways = news.ways.or_else(|| Some(known?.ways.clone()));
         let holdups = Holdups::new(ways.unwrap_or_default(), news.queues);
         // Plans compare the addresses first.

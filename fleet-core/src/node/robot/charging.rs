@@ -207,9 +207,10 @@ impl Charging {
 
     /// Ends an optional charge that gets no charger, and makes it a usual one if the robot has come to need it.
     pub(super) fn review_optional(&mut self, level: f64, for_update: bool, cx: &Context<'_>) {
-        let Some(since) = self.optional_since.filter(|_| self.is_on) else {
+        let Some(since) = self.optional_since else { return };
+        if !self.is_on {
             return;
-        };
+        }
         let waits = self.is_shared && self.prospects.held.is_none();
         if level < cx.config.charge_below.0 || self.is_ordered || for_update {
             (self.optional_since, self.want) = (None, Some(Want::default()));
@@ -368,9 +369,12 @@ impl Charging {
     /// The robot is idle. It goes to charge if its battery is low, or too low for an update, or if it wants to. Returns
     /// whether it goes.
     pub(super) fn begin_if_low(&mut self, robot: &Robot, for_update: bool, cx: &mut Context<'_>) -> bool {
-        let Some(battery) = robot.battery().filter(|_| cx.now.time >= self.paused_until) else {
+        let Some(battery) = robot.battery() else {
             return false;
         };
+        if cx.now.time < self.paused_until {
+            return false;
+        }
         let (level, target) = (battery.level(), self.target(cx.config));
         let is_needed =
             level < cx.config.charge_below.0 || for_update || self.is_ordered || self.want.is_some();
@@ -466,13 +470,14 @@ impl Charging {
 
     /// Limits the wait for floor. The leader's survey misses some causes, such as a gap that only smaller robots can pass.
     pub(super) fn limit_wait(&mut self, lacks_floor: bool, robot: &Robot, cx: &mut Context<'_>) {
-        let (now, goal) = (cx.now.time, self.charger().filter(|_| self.is_on && lacks_floor));
-        self.waits_since = goal.and(self.waits_since.or(Some(now)));
-        if self
-            .waits_since
-            .take_if(|since| now.since(*since) >= PATIENCE)
-            .is_some()
-        {
+        let (now, goal) = (cx.now.time, self.charger());
+        if goal.is_none() || !self.is_on || !lacks_floor {
+            self.waits_since = None;
+            return;
+        }
+        let since = *self.waits_since.get_or_insert(now);
+        if now.since(since) >= PATIENCE {
+            self.waits_since = None;
             let is_other =
                 |choice: &Choice| Some(choice.place) != goal && !self.cut_off.contains(choice.place);
             if self.candidates(robot, cx).iter().any(is_other) {
@@ -579,26 +584,17 @@ impl Charging {
     pub(super) fn expected(&self, robot: &Robot, cx: &Context<'_>) -> Option<Chargers> {
         robot.battery()?;
         let (now, prospects) = (cx.now, &self.prospects);
-        let free = |k: usize| match self.needs_resource() {
-            true => Some(prospects.turn),
-            false => prospects
-                .free
-                .get(k)
-                .copied()
-                .filter(|_| now.time < prospects.lapses),
+        let free = |k: usize| match prospects.free.get(k) {
+            _ if self.needs_resource() => prospects.turn,
+            Some(free) if now.time < prospects.lapses => *free,
+            _ => Time::ZERO,
         };
-        let held = prospects.held.filter(|_| self.needs_resource());
         let docks: Vec<_> = resource::chargers(&cx.config.resources)
             .enumerate()
             .filter(|(_, charger)| charger.admits(robot) && !self.cut_off.contains(charger.stops[0]))
-            .map(|(k, charger)| {
-                (
-                    charger.stops[0],
-                    now.utc + free(k).unwrap_or(Time::ZERO).since(now.time),
-                )
-            })
+            .map(|(k, charger)| (charger.stops[0], now.utc + free(k).since(now.time)))
             .filter(|(place, _)| !self.watch.avoids(*place, now.time))
-            .filter(|(place, _)| held.is_none_or(|held| held == *place))
+            .filter(|(place, _)| !self.needs_resource() || prospects.held.is_none_or(|held| held == *place))
             .collect();
         (!docks.is_empty()).then_some(Chargers {
             docks,

@@ -12,7 +12,7 @@ use crate::ids::NodeId;
 use crate::ledger::change::ChangeMessage;
 use crate::message::{Heard, Heartbeat, Message};
 use crate::sorted::SortedSet;
-use crate::time::Time;
+use crate::time::{Repeat, Time};
 use crate::transport::Class;
 
 /// Whether a robot hears a witness that leads.
@@ -36,7 +36,7 @@ pub(super) struct Heartbeats {
     /// Whether a witness has said since the last heartbeat that it does not know this robot.
     is_stranger: bool,
     /// When all witnesses are told of the restriction again. Never, if the robot has always been healthy.
-    next_hello: Time,
+    next_hello: Repeat,
     leader: Leader,
 }
 
@@ -47,7 +47,7 @@ impl Heartbeats {
             next: Time::ZERO,
             known: SortedSet::new(),
             is_stranger: false,
-            next_hello: Time::NEVER,
+            next_hello: Repeat::at(Time::NEVER),
             leader: Leader::Missed,
         }
     }
@@ -84,7 +84,7 @@ impl Heartbeats {
     /// From now on the robot introduces itself to all witnesses, again and again. No answer confirms a restriction or
     /// its end, and an old introduction may arrive late.
     pub(super) const fn repeat_introduction(&mut self, now: Time) {
-        self.next_hello = now;
+        self.next_hello = Repeat::at(now);
     }
 
     /// Tells all witnesses that the robot is there, and what it claims.
@@ -135,8 +135,7 @@ impl Heartbeats {
         let strangers = all.iter().filter(|witness| !self.known.contains(witness));
         let strangers: Vec<NodeId> = strangers.copied().collect();
         let mut receivers = &strangers[..];
-        if cx.now.time >= self.next_hello {
-            self.next_hello = cx.now.time + cx.config.heartbeat * 2;
+        if self.next_hello.is_due(cx.now.time, cx.config.heartbeat * 2) {
             receivers = all;
         }
         if !receivers.is_empty() {

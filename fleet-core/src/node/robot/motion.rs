@@ -135,11 +135,11 @@ impl Motion {
     pub(super) fn departure(&self, robot: &Robot, now: Moment) -> (Place, UtcTime) {
         let (place, metres) = self.bound_for.unwrap_or((robot.pose().place, OrderedFloat(0.0)));
         let drive = Duration::try_from_secs_f64(metres.0 / robot.speed()).unwrap_or_default();
-        let turn = self.turn.filter(|_| self.current.is_some());
-        (
-            place,
-            now.utc + turn.unwrap_or(Time::ZERO).since(now.time).max(drive),
-        )
+        let wait = match self.turn {
+            Some(turn) if self.current.is_some() => turn.since(now.time),
+            _ => Duration::ZERO,
+        };
+        (place, now.utc + wait.max(drive))
     }
 
     /// Chooses the nearest refuge. Returns whether the robot can reach one.

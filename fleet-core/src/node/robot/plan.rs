@@ -102,8 +102,8 @@ impl Plan {
 
     /// The last task, if the plan [strands](Self::strands) the robot.
     pub(super) fn beyond_battery(&self, allowance: f64, cx: &mut Context<'_>) -> Option<TaskId> {
-        let last = self.task_of(self.schedule.keys().last()?);
-        last.filter(|_| self.strands(allowance, cx))
+        let last = self.task_of(self.schedule.keys().last()?)?;
+        self.strands(allowance, cx).then_some(last)
     }
 
     /// The drive to the first stop, and the wait there until the release and until its `team` is due.

@@ -74,9 +74,8 @@ pub(super) fn of_task(
     if let Some(lost) = service.restriction().lost.intersection(task.needs()).next() {
         return Err(Decline::Needs(lost.clone()));
     }
-    if let Some(need) = task
-        .lost_action()
-        .filter(|_| !planted::is(Bug::TaskWithoutActions))
+    if let Some(need) = task.lost_action()
+        && !planted::is(Bug::TaskWithoutActions)
     {
         return Err(Decline::Needs(need.clone()));
     }

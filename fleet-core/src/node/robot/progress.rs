@@ -25,7 +25,7 @@ pub(super) struct Progress {
 }
 
 /// A body stays in one place although it tries to drive.
-#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 struct Standstill {
     at: Point,
     /// How long the body has tried in all, and how long for the `task` that it has in hand.
@@ -51,6 +51,10 @@ pub(super) struct Drive {
 impl Progress {
     pub(super) const fn begin_work(&mut self, now: Time, planned: Duration) {
         (self.work, self.standstill) = ((now, planned), None);
+    }
+
+    pub(super) const fn restart_work(&mut self, now: Time) {
+        self.work.0 = now;
     }
 
     pub(super) const fn note_motion(&mut self) {
@@ -97,14 +101,10 @@ impl Progress {
 }
 
 impl Standstill {
-    const fn new(at: Point) -> Self {
+    fn new(at: Point) -> Self {
         Standstill {
             at,
-            tried: Duration::ZERO,
-            tried_for_task: Duration::ZERO,
-            task: None,
-            seen_trying: None,
-            failed: None,
+            ..Standstill::default()
         }
     }
 

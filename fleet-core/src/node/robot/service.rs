@@ -9,7 +9,7 @@ use crate::planted::{self, Bug};
 use crate::record::Latest;
 use crate::transport::Class;
 
-#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub(super) struct Service {
     robot: RobotId,
     /// Whether the robot's program wants tasks.
@@ -48,15 +48,7 @@ impl Service {
         Service {
             robot,
             taking: true,
-            given: Restriction::default(),
-            body_effect: Effect::None,
-            restriction: Restriction::default(),
-            drain: Latest::default(),
-            halt: Latest::default(),
-            is_covered: false,
-            body_stands: None,
-            update_charge: None,
-            is_installing: false,
+            ..Service::default()
         }
     }
 

@@ -19,7 +19,7 @@ use crate::task::Task;
 use crate::time::Time;
 
 /// What the robot of a task of a team knows of the others, until it has begun.
-#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub(super) struct Team {
     /// What each witness last said, and to which ask.
     words: SortedMap<NodeId, (u32, Fellows)>,
@@ -48,11 +48,8 @@ impl Team {
     /// Of a task that is taken at `now`; `None` if it has no team.
     pub(super) fn of(task: &Task, now: Time) -> Option<Self> {
         (!task.team().is_empty()).then_some(Team {
-            words: SortedMap::new(),
             missing: Some(now),
-            there: None,
-            told: false,
-            due: None,
+            ..Team::default()
         })
     }
 

@@ -21,6 +21,7 @@ pub(super) struct Scope {
 }
 
 /// A halt that people have given.
+#[derive(Default)]
 struct Given {
     name: Option<HaltId>,
     is_locked: bool,
@@ -61,13 +62,9 @@ impl<'a> Checks<'a> {
 
     pub(super) fn note_halt(&mut self, plan: usize, scope: &Scope, is_locked: bool) {
         let given = Given {
-            name: None,
             is_locked,
             robots: scope.robots.clone(),
-            bound: SortedSet::new(),
-            stored: None,
-            may_be_forgotten: false,
-            takers: SortedSet::new(),
+            ..Given::default()
         };
         self.halts.insert(plan, given);
     }

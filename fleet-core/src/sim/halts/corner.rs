@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use crate::ids::{NodeId, scramble};
 use crate::node::Node;
-use crate::sim::draw::{Random, time};
+use crate::sim::draw::Random;
 use crate::sim::mishap::Trouble;
 use crate::sim::network::{Direction, Partition};
 use crate::sim::setup::SetupError;
@@ -39,19 +39,14 @@ impl Corner {
         laptop.keep_journal();
         laptop.node = laptop.next_start(&sim.config, true)?;
 
-        let witness = sim.config.witnesses[random.below(sim.config.witnesses.len() as u32) as usize];
-        let from = time(random.between(10.0, 45.0));
-        sim.add_partition(Partition {
-            from,
-            until: from + random.span(8.0, 35.0),
-            nodes: [LAPTOP, witness].into(),
-            direction: Direction::Both,
-        });
+        let witness = random.pick(&sim.config.witnesses);
+        let from = random.moment(10.0, 45.0);
+        let during = from..from + random.span(8.0, 35.0);
+        sim.add_partition(Partition::new(during, [LAPTOP, witness], Direction::Both));
         let halt = from + random.span(0.0, 3.0);
         // If the person walks off with the laptop, only the witness has the halt.
         if random.chance(0.5) {
-            let (restart, memory) = (Some(random.span(10.0, 40.0)), true);
-            let what = Trouble::Crash { restart, memory };
+            let what = Trouble::crash(Some(random.span(10.0, 40.0)));
             sim.agenda
                 .enter(halt + random.span(1.0, 4.0), SimEvent::Trouble { slot, what });
         }

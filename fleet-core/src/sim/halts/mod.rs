@@ -15,7 +15,7 @@ use super::case::{Case, Parts};
 use super::draw::{Random, time};
 use super::happening::Observer;
 use super::human_error::Astray;
-use super::mishap::{Mishap, Trouble};
+use super::mishap::Trouble;
 use super::network::{Faults, Topology};
 use super::setup::Breakdown;
 use super::storm::{LAST, Scale, Storm};
@@ -64,15 +64,8 @@ impl HaltStorm {
                 });
             }
             if random.chance(0.5) {
-                let what = Trouble::Crash {
-                    restart: Some(random.span(0.1, 8.0)),
-                    memory: true,
-                };
-                storm.mishaps.push(Mishap {
-                    node,
-                    at: time(random.between(5.0, LAST)),
-                    what,
-                });
+                let what = Trouble::crash(Some(random.span(0.1, 8.0)));
+                storm.add_mishap(node, random.moment(5.0, LAST), what);
             }
         }
         let plans = (0..4 + random.below(12))
@@ -152,10 +145,7 @@ impl Case for HaltStorm {
         };
         let mut checks = Checks::new(&self.fleet.storm, observer);
         let broken = self.play(&mut sim, &mut checks).err();
-        sim.succession
-            .covered
-            .iter()
-            .for_each(|name| checks.coverage.count(name, 1));
+        checks.coverage.count_each(sim.succession.covered.iter().copied());
         Verdict::new(broken, checks.coverage, sim.now())
     }
 }

@@ -5,7 +5,7 @@ use std::time::Duration;
 use super::checks::{Checks, Scope};
 use crate::halt::{Halt, HaltId, Resume};
 use crate::orders::{Command, Order, Stage};
-use crate::sim::draw::{Random, time};
+use crate::sim::draw::Random;
 use crate::sim::storm::{LAST, Storm};
 use crate::sim::world::Sim;
 use crate::time::Time;
@@ -53,7 +53,7 @@ impl Plan {
             },
         };
         Plan {
-            at: time(random.between(3.0, LAST)),
+            at: random.moment(3.0, LAST),
             scope: Scope { is_site, robots },
             what,
             laptop: None,
@@ -154,7 +154,7 @@ impl<'a> People<'a> {
             }
             What::ResumeByName if seen.is_empty() => return,
             What::ResumeByName => {
-                let name = seen[self.random.below(seen.len() as u32) as usize];
+                let name = self.random.pick(&seen);
                 checks.allow_by_name(name);
                 Command::Resume(Resume::halts([name]))
             }

@@ -22,7 +22,7 @@ impl Sim {
         // Until they take part again, none of them can lose its folder too.
         self.human_errors.forgetful = self.config.witnesses.iter().copied().collect();
         for slot in self.witnesses.clone() {
-            self.stop_for(slot, restart, observer);
+            self.befall(slot, Trouble::crash(Some(restart)), observer);
             self.slots[slot].mark_copied(true);
         }
         self.agenda
@@ -32,15 +32,10 @@ impl Sim {
     pub(in crate::sim) fn trust_copies(&mut self, observer: &mut dyn Observer) {
         for slot in self.witnesses.clone() {
             if self.slots[slot].up {
-                self.stop_for(slot, RESTART, observer);
+                self.befall(slot, Trouble::crash(Some(RESTART)), observer);
             }
             self.slots[slot].mark_copied(false);
             self.slots[slot].boot += LATER_STARTS;
         }
-    }
-
-    fn stop_for(&mut self, slot: usize, span: Duration, observer: &mut dyn Observer) {
-        let (restart, memory) = (Some(span), true);
-        self.befall(slot, Trouble::Crash { restart, memory }, observer);
     }
 }

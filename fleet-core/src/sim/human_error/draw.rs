@@ -5,7 +5,7 @@ use std::time::Duration;
 use super::{Astray, Incident, Odd, Slip};
 use crate::ids::NodeId;
 use crate::sim::draw::{Random, direction, time};
-use crate::sim::mishap::{Mishap, Trouble};
+use crate::sim::mishap::Trouble;
 use crate::sim::network::Partition;
 use crate::sim::storm::{LAST, MENDED, Storm};
 
@@ -41,7 +41,7 @@ impl Astray {
         let (nodes, share) = (self.storm.nodes(), random.corner(0.0, 1.0));
         self.first_version = nodes.iter().copied().filter(|_| random.chance(share)).collect();
         for _ in 0..random.below(4) {
-            let node = nodes[random.below(nodes.len() as u32) as usize];
+            let node = random.pick(&nodes);
             let what = Slip::Version {
                 restart: restart(random),
                 asks: random.chance(0.5),
@@ -109,18 +109,12 @@ impl Astray {
             }
             let from = (at - random.corner(0.0, 5.0)).max(0.0);
             if distress == 0 {
-                self.storm.mishaps.push(Mishap {
-                    node,
-                    at: time(from),
-                    what: Trouble::Pause(pause),
-                });
+                self.storm.add_mishap(node, time(from), Trouble::Pause(pause));
             } else if distress == 1 && !alone {
-                self.storm.partitions.push(Partition {
-                    from: time(from),
-                    until: time(from + cut),
-                    nodes: [node].into(),
-                    direction,
-                });
+                let during = time(from)..time(from + cut);
+                self.storm
+                    .partitions
+                    .push(Partition::new(during, [node], direction));
             }
         }
     }
@@ -163,7 +157,7 @@ impl Astray {
             true => self.storm.config.witnesses.clone(),
             false => self.storm.nodes(),
         };
-        nodes[random.below(nodes.len() as u32) as usize]
+        random.pick(&nodes)
     }
 
     fn incident(&mut self, node: NodeId, at: f64, what: Slip) {
@@ -187,5 +181,5 @@ fn boot(random: &mut Random, at: f64) -> u32 {
 }
 
 fn odd(random: &mut Random) -> Odd {
-    [Odd::Lease, Odd::Heartbeat, Odd::Order][random.below(3) as usize]
+    random.pick(&[Odd::Lease, Odd::Heartbeat, Odd::Order])
 }

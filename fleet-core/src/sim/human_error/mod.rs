@@ -130,8 +130,8 @@ pub enum Slip {
 }
 
 impl Odd {
-    /// The settings of a node, if those of its fleet are `config`.
-    pub(super) fn settings(self, config: &Config) -> Config {
+    /// The settings of a node, if those of its fleet are `config`. `None` if they would not be valid.
+    pub(super) fn settings(self, config: &Config) -> Option<Config> {
         let mut odd = config.clone();
         match self {
             Odd::Lease => {
@@ -144,7 +144,7 @@ impl Odd {
             }
             Odd::Order => odd.witnesses.rotate_left(1),
         }
-        odd
+        odd.check().is_ok().then_some(odd)
     }
 }
 

@@ -11,7 +11,6 @@ use crate::sim::piloted::Piloted;
 use crate::sim::setup::SetupError;
 use crate::sim::slot::{Program, Slot};
 use crate::sim::world::{Sim, SimEvent};
-use crate::time::Time;
 
 /// No frame is under way for longer.
 const UNDER_WAY: Duration = Duration::from_secs(10);
@@ -30,11 +29,11 @@ impl Sim {
         sim.human_errors.incidents.clone_from(&case.incidents);
         for k in 0..sim.slots.len() {
             let id = sim.slots[k].node.id();
-            let settings = case.odd.get(&id).map(|odd| odd.settings(&sim.config));
+            let settings = case.odd.get(&id).and_then(|odd| odd.settings(&sim.config));
             let place = &mut sim.slots[k];
             place.program = Program {
                 asks: !case.first_version.contains(&id),
-                settings: settings.filter(|settings| settings.check().is_ok()),
+                settings,
                 numbers: scramble(case.storm.seed ^ scramble(k as u64)),
                 ..place.program.clone()
             };
@@ -89,19 +88,9 @@ impl Sim {
         let twin = Twin {
             first,
             second,
-            begun: false,
-            in_flight_until: Time::ZERO,
-            unanswered: false,
+            ..Twin::default()
         };
         self.human_errors.twins.insert(number, twin);
-    }
-
-    /// How often people did what.
-    pub(in crate::sim) fn human_error_counts(&self) -> impl Iterator<Item = (&'static str, u64)> + '_ {
-        self.human_errors
-            .counts
-            .iter()
-            .map(|(name, count)| (*name, *count))
     }
 
     fn count(&mut self, node: NodeId, witness: &'static str, robot: &'static str) {
@@ -148,8 +137,7 @@ impl Sim {
                     "settings of a witness changed",
                     "settings of a robot changed",
                 );
-                let settings = odd.map(|odd| odd.settings(&self.config));
-                self.slots[slot].program.settings = settings.filter(|settings| settings.check().is_ok());
+                self.slots[slot].program.settings = odd.and_then(|odd| odd.settings(&self.config));
                 (restart, true)
             }
         };
@@ -205,11 +193,7 @@ impl Sim {
         };
         let worked_apart = second_stays && twin.unanswered;
         if self.slots[gone].up {
-            let what = Trouble::Crash {
-                restart: None,
-                memory: true,
-            };
-            self.befall(gone, what, observer);
+            self.befall(gone, Trouble::crash(None), observer);
         }
         self.slots[gone].gone = true;
         self.index.insert(node, stays);

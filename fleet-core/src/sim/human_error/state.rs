@@ -21,11 +21,12 @@ pub(in crate::sim) struct HumanErrors {
     pub(super) forgetful: SortedSet<NodeId>,
     /// Witnesses that only the other witnesses reach, and until when.
     pub(super) unreached: Vec<(NodeId, Time)>,
-    pub(super) counts: SortedMap<&'static str, u64>,
+    /// How often people did what.
+    pub(in crate::sim) counts: SortedMap<&'static str, u64>,
 }
 
 /// Two processes of one name, by their slots.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Twin {
     pub(super) first: usize,
     pub(super) second: usize,
@@ -177,8 +178,8 @@ impl Sim {
 
     /// The node of a robot's process, if that is up.
     pub(in crate::sim) fn process(&self, process: Process) -> Option<&Node> {
-        let up = (0..self.slots.len()).filter(|slot| self.slots[*slot].up);
-        let found = up.into_iter().find(|slot| self.process_at(*slot) == process);
+        let mut up = (0..self.slots.len()).filter(|slot| self.slots[*slot].up);
+        let found = up.find(|slot| self.process_at(*slot) == process);
         found.map(|slot| &self.slots[slot].node)
     }
 

@@ -30,7 +30,7 @@ impl Storm {
             let load = Load::new(&[CAPACITY / f64::from(1 + random.below(2))]).expect("valid");
             let pickup = random.below(last as u32) as usize;
             (spec.stops[pickup].load, spec.stops[last].load) = (load, Load::ZERO - load);
-            spec.on_loss = [OnLoss::Retry, OnLoss::Ask][random.below(2) as usize];
+            spec.on_loss = random.pick(&[OnLoss::Retry, OnLoss::Ask]);
             *task = task.with_spec(spec).expect("valid");
         }
         self

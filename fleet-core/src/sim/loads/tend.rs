@@ -42,10 +42,7 @@ impl Sim {
     }
 
     pub(in crate::sim) fn tend_loads(&mut self, observer: &mut dyn Observer) {
-        let leads = |slot: &&usize| {
-            let slot = &self.slots[**slot];
-            slot.up && slot.asleep.is_none() && slot.node.leads(slot.clock.show(self.now))
-        };
+        let leads = |slot: &&usize| self.slots[**slot].runs() && self.slots[**slot].leads(self.now);
         let leader = self.witnesses.iter().find(leads).copied();
         let Some(leader) = leader.filter(|_| self.now >= self.tending.from) else {
             return;
@@ -84,8 +81,6 @@ impl Sim {
             }
             body.take_off(task);
         }
-        self.with(witness, observer, |node, now, travel| {
-            node.clear_load(now, robot, task, travel).is_ok()
-        });
+        self.turn(witness, observer, |turn| turn.clear_load(robot, task).is_ok());
     }
 }

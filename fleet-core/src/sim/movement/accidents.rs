@@ -6,7 +6,7 @@ use std::time::Duration;
 use super::walker::{LYING, Walker, shifted};
 use crate::ids::RobotId;
 use crate::place::Point;
-use crate::sim::draw::{Random, time};
+use crate::sim::draw::Random;
 use crate::sim::happening::Observer;
 use crate::sim::mishap::Trouble;
 use crate::sim::physics::between;
@@ -51,18 +51,13 @@ fn walker_mut(sim: &mut Sim, robot: RobotId) -> &mut Walker {
 impl Accident {
     /// Draws one that begins within these `seconds`.
     pub(super) fn draw(robots: &[RobotId], seconds: [f64; 2], random: &mut Random) -> Self {
+        use Kind::{Drift, Fall, Jump, WrongRestart};
         let (y, x) = libm::sincos(random.between(0.0, TAU));
         Accident {
-            robot: robots[random.below(robots.len() as u32) as usize],
-            at: time(random.between(seconds[0], seconds[1])),
+            robot: random.pick(robots),
+            at: random.moment(seconds[0], seconds[1]),
             span: random.span(2.0, 15.0),
-            kind: [
-                Kind::Fall,
-                Kind::Fall,
-                Kind::Drift,
-                Kind::Jump,
-                Kind::WrongRestart,
-            ][random.below(5) as usize],
+            kind: random.pick(&[Fall, Fall, Drift, Jump, WrongRestart]),
             direction: [x, y],
             metres: random.corner(3.0, 8.0),
             is_localised: random.chance(0.5),
@@ -91,15 +86,8 @@ impl Accident {
             Kind::Drift => walker_mut(sim, self.robot).drift = along(0.1),
             Kind::Jump => walker_mut(sim, self.robot).bias = along(self.metres),
             Kind::WrongRestart => {
-                let restart = Some(Duration::from_secs(1));
-                sim.cause(
-                    self.robot.node(),
-                    Trouble::Crash {
-                        restart,
-                        memory: true,
-                    },
-                    observer,
-                );
+                let what = Trouble::crash(Some(Duration::from_secs(1)));
+                sim.cause(self.robot.node(), what, observer);
                 walker_mut(sim, self.robot).bias = along(FAR);
             }
         }

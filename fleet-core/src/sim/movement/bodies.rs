@@ -7,7 +7,7 @@ use crate::sorted::{SortedMap, SortedSet};
 use crate::time::Time;
 
 /// Robots are named by their slots.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(in crate::sim) struct Bodies {
     pub(in crate::sim) seed: u64,
     pub(in crate::sim) blockers: Vec<Blocker>,
@@ -19,13 +19,10 @@ pub(in crate::sim) struct Bodies {
 }
 
 impl Bodies {
-    pub(in crate::sim) const fn new(seed: u64) -> Self {
+    pub(in crate::sim) fn new(seed: u64) -> Self {
         Bodies {
             seed,
-            blockers: Vec::new(),
-            counter: None,
-            lost: SortedMap::new(),
-            removed: SortedSet::new(),
+            ..Bodies::default()
         }
     }
 

@@ -88,13 +88,9 @@ impl Sim {
 
     /// The first witness that leads, and the time of its clock.
     pub(super) fn leader(&self) -> Option<(&Node, Time)> {
-        let slots = self
-            .witnesses
-            .iter()
-            .map(|slot| &self.slots[*slot])
-            .filter(|slot| slot.up);
-        let mut nodes = slots.map(|slot| (&slot.node, slot.clock.show(self.now)));
-        nodes.find(|(node, now)| node.leads(*now))
+        let mut slots = self.witnesses.iter().map(|slot| &self.slots[*slot]);
+        let leader = slots.find(|slot| slot.up && slot.leads(self.now))?;
+        Some((&leader.node, leader.clock.show(self.now)))
     }
 
     pub(in crate::sim) fn clear_floor(&mut self, after: Duration, observer: &mut dyn Observer) {
@@ -143,9 +139,7 @@ impl Sim {
     pub fn order_floor(&mut self, order: &FloorOrder, observer: &mut dyn Observer) -> bool {
         let mut is_taken = false;
         for witness in self.witnesses.clone() {
-            let taken = self.with(witness, observer, |node, now, travel| {
-                node.order_floor(now, order.clone(), travel).is_ok()
-            });
+            let taken = self.turn(witness, observer, |turn| turn.order_floor(order.clone()).is_ok());
             is_taken |= taken == Some(true);
         }
         is_taken

@@ -17,6 +17,7 @@ use crate::time::Time;
 /// T4: a robot that is on its way for this long after the calm, on a small map, was reported as blocked.
 const REPORTED: Duration = Duration::from_secs(200);
 
+#[derive(Default)]
 pub(super) struct Checks {
     radius: f64,
     calm: Time,
@@ -37,12 +38,8 @@ impl Checks {
             radius: rules.body_radius(),
             closures: Closures::new(rules.roadmap()),
             calm,
-            commanded: Vec::new(),
-            trips: SortedMap::new(),
             next_look: calm,
-            has_reported: false,
-            has_made_way: false,
-            has_met_obstacle: false,
+            ..Checks::default()
         }
     }
 

@@ -13,6 +13,7 @@ const BRAKING: Duration = Duration::from_secs(4);
 /// A noisy pose can take the centre of a body that touches a closure this many metres over its edge.
 const BLUR: f64 = 0.15;
 
+#[derive(Default)]
 pub(super) struct Closures {
     /// The rides of lifts, which cross the fleet's plane but no floor.
     rides: Vec<[Point; 2]>,
@@ -31,9 +32,7 @@ impl Closures {
             rides: rides
                 .map(|lane| [lane.from, lane.to].map(|end| roadmap.point(end)))
                 .collect(),
-            ordered: None,
-            next_look: Time::ZERO,
-            has_bound: false,
+            ..Closures::default()
         }
     }
 

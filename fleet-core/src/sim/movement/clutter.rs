@@ -40,7 +40,7 @@ impl Clutter {
             .traits
             .extend((!extends).then_some("body: stops after each drive"));
         for _ in 0..random.below(5) {
-            let ends = [(); 2].map(|()| places[random.below(places.len() as u32) as usize]);
+            let ends = [(); 2].map(|()| random.pick(places));
             let (blocker, name) = match random.chance(0.5) {
                 true => (Blocker::person(ends, random.corner(0.0, 1.5)), "floor: person"),
                 false => {

@@ -89,7 +89,7 @@ pub(super) fn starts(roadmap: &Roadmap) -> Vec<Point> {
 /// A lattice with gaps, which leave loops and bridges. Some roads are one-way, some cross, and some lead nowhere.
 fn lattice(size: u32, random: &mut Random) -> (RoadMapSpec, Vec<&'static str>) {
     let (columns, rows) = (size + random.below(3), 2 + random.below(size));
-    let pitch = [1.0, 1.0, 1.3, 2.5][random.below(4) as usize];
+    let pitch = random.pick(&[1.0, 1.0, 1.3, 2.5]);
     let mut share = |most: f64| random.corner(0.0, most) * f64::from(random.below(2));
     let (gaps, one_way, crossings, spurs) = (share(0.4), share(0.4), share(0.5), share(0.6));
     let (mut spec, mut traits) = (RoadMapSpec::default(), Vec::new());

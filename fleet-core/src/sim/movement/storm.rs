@@ -14,7 +14,7 @@ use crate::output::Event;
 use crate::place::{Place, Point, Pose};
 use crate::resource::{Change, Kind, Region, Resource};
 use crate::sim::attach::TICK;
-use crate::sim::draw::{Random, time};
+use crate::sim::draw::Random;
 use crate::sim::energy;
 use crate::sim::happening::{Happening, Observer};
 use crate::sim::invariants::{Invariants, Violation};
@@ -136,13 +136,13 @@ impl FloorStorm {
             }
             robot.moved(Pose::new(start.into(), 0.0)).expect("finite");
         }
-        let mut place = || places[random.below(places.len() as u32) as usize];
+        let mut place = || random.pick(&places);
         move_places(&mut storm, &mut place);
         let config = &mut storm.config;
         if has_room && random.chance(0.3) {
             config.resources = resources(&mut config.chargers, &roadmap, &mut random);
         }
-        let mut place = || places[random.below(places.len() as u32) as usize];
+        let mut place = || random.pick(&places);
         let [parking, stations, corners] = [(); 3].map(|()| [place(), place()]);
         let rules = Rules::new(roadmap, TOLERANCE).expect("a roadmap with lanes");
         let mut rules = rules.with_ahead(random.corner(0.0, 5.0)).expect("in range");
@@ -185,7 +185,7 @@ impl FloorStorm {
             robot.moved(Pose::new(start.into(), 0.0)).expect("finite");
         }
         let places: Vec<Point> = (0..12).map(|_| hall.point(RADIUS, &mut random)).collect();
-        let mut place = || places[random.below(places.len() as u32) as usize];
+        let mut place = || random.pick(&places);
         move_places(&mut storm, &mut place);
         let (corners, centre) = ([place(), place()], place());
         if random.chance(0.3) {
@@ -211,7 +211,7 @@ impl FloorStorm {
         if random.chance(0.5) {
             let first = random.between(0.0, LAST / 2.0);
             for witness in 0..storm.config.witnesses.len() {
-                let at = time(random.between(first, first + LAST / 4.0));
+                let at = random.moment(first, first + LAST / 4.0);
                 incidents.push((at, Incident::NewMap(witness, Box::new(later.clone()))));
             }
             incidents.order_by_key(|(at, _)| *at);
@@ -269,27 +269,20 @@ impl FloorStorm {
         });
         let stalls = (self.stalls.0 > 0.0 && self.clutter.has_ideal_bodies()).then_some("robot: stalls");
         let traits = self.traits.iter().copied().chain(self.clutter.traits());
-        for name in traits.chain(planner).chain(stalls) {
-            watch.coverage.count(name, 1);
-        }
+        watch.coverage.count_each(traits.chain(planner).chain(stalls));
         let (broken, over) = match Sim::new(self.storm.setup()).and_then(|sim| {
             sim.with_drawn_cores(self.storm.seed)
                 .with_movement(self.rules.clone())
         }) {
             Ok(mut sim) => {
                 let broken = self.go(&mut sim, &mut watch).err();
-                let covered = watch
-                    .energy
-                    .coverage(&sim)
-                    .chain(sim.succession.covered.iter().copied());
-                covered.for_each(|name| watch.coverage.count(name, 1));
+                watch.coverage.count_each(watch.energy.coverage(&sim));
+                watch.coverage.count_each(sim.succession.covered.iter().copied());
                 (broken, sim.now())
             }
             Err(error) => (Some(("setup", error.to_string())), Time::ZERO),
         };
-        let Watch {
-            checks, mut coverage, ..
-        } = watch;
+        let (checks, mut coverage) = (watch.checks, watch.coverage);
         coverage.count("robot: kept out of a closure", checks.closures.has_bound.into());
         coverage.count("robot: made way", checks.has_made_way.into());
         coverage.count("robot: met an obstacle", checks.has_met_obstacle.into());
@@ -370,18 +363,14 @@ impl FloorStorm {
     }
 
     fn go_with(&self, walkers: &Walkers, sim: &mut Sim, watch: &mut Watch<'_>) -> Result<(), Broken> {
-        let (mut walk, mut incidents) = (
-            walkers.put_into(&self.storm, sim)?,
-            self.incidents.iter().peekable(),
-        );
+        let mut walk = walkers.put_into(&self.storm, sim)?;
+        let mut incidents = self.incidents.iter().peekable();
         sim.remove_broken_after(Duration::from_secs(15));
         while sim.now() < walkers::END {
             let until = sim.now() + TICK;
             while sim.step(until, watch.observer) {}
             walk.step(sim, watch.observer)?;
-            walk.covered
-                .drain(..)
-                .for_each(|name| watch.coverage.count(name, 1));
+            watch.coverage.count_each(walk.covered.drain(..));
             if let Some((_, incident)) = incidents.next_if(|(at, _)| *at <= until) {
                 watch.cause(incident, sim);
             }
@@ -462,20 +451,18 @@ fn move_places(storm: &mut Storm, place: &mut impl FnMut() -> Point) {
 
 /// The calm, and before it perhaps a closure between these `corners`, a spill and the loss of the table. They are in order.
 fn incidents(storm: &Storm, corners: [Point; 2], random: &mut Random) -> Vec<(Time, Incident)> {
-    let (mut incidents, mut spills) = (
-        vec![(storm.calm(), Incident::Calm)],
-        Random::new(storm.seed ^ SPILLS),
-    );
+    let mut incidents = vec![(storm.calm(), Incident::Calm)];
+    let mut spills = Random::new(storm.seed ^ SPILLS);
     if spills.chance(0.3) {
         let halted = spills.span(1.0, 10.0) + storm.config.lease.guard() * 2;
-        incidents.push((time(spills.between(5.0, LAST)), Incident::Spill(halted)));
+        incidents.push((spills.moment(5.0, LAST), Incident::Spill(halted)));
     }
     if random.chance(0.3) {
         let closure = Closure::new("spill", corners[0], corners[1]).expect("valid");
-        incidents.push((time(random.between(0.0, LAST)), Incident::Close(closure)));
+        incidents.push((random.moment(0.0, LAST), Incident::Close(closure)));
     }
     if random.chance(0.2) {
-        incidents.push((time(random.between(0.0, LAST)), Incident::LoseTable));
+        incidents.push((random.moment(0.0, LAST), Incident::LoseTable));
     }
     incidents.order_by_key(|(at, _)| *at);
     incidents

@@ -17,7 +17,7 @@ use crate::sim::trial::Parts;
 use crate::sim::world::Sim;
 use crate::sorted::{Sort, SortedMap};
 use crate::task::{Stop, Task, TaskSpec};
-use crate::time::Time;
+use crate::time::{Repeat, Time};
 
 /// From this second on, the fleet has recovered from the storm's faults, and has new work and new accidents.
 const SETTLED: f64 = CALM + 15.0;
@@ -54,7 +54,7 @@ pub(super) struct Walk {
     contacts: Contacts,
     /// Whether the table has had all robots. Nobody could doubt the very first pose of one.
     has_started: bool,
-    next_visit: Time,
+    next_visit: Repeat,
     /// What has happened since the storm last counted it.
     pub(super) covered: Vec<&'static str>,
 }
@@ -85,8 +85,7 @@ impl Walkers {
         let stops = Vec::from_iter(storm.tasks.iter().flat_map(|(_, task)| task.stops()).copied());
         let robots = Vec::from_iter(storm.robots.iter().map(Robot::id));
         for (robot, k) in robots.iter().zip(1 << 64..).filter(|_| !stops.is_empty()) {
-            let round = (0..6)
-                .map(|_| stops[random.below(stops.len() as u32) as usize].lasting(Duration::from_secs(1)));
+            let round = (0..6).map(|_| random.pick(&stops).lasting(Duration::from_secs(1)));
             let spec = TaskSpec::new(TaskId::from_u128(k), round.collect()).only_for(*robot);
             storm
                 .tasks
@@ -145,8 +144,7 @@ impl Walk {
         );
         let robots = Vec::from_iter(on_floor.map(|slot| sim.slots[*slot].node.id().robot()));
         self.contacts.look(&robots, now >= time(SETTLED), sim)?;
-        if now >= self.next_visit {
-            self.next_visit = now + Duration::from_secs(1);
+        if self.next_visit.is_due(now, Duration::from_secs(1)) {
             self.visit(&robots, sim, observer);
         }
         self.end_accidents(sim);

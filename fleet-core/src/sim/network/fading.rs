@@ -58,10 +58,8 @@ impl Air {
 
     /// The link between these ends.
     pub(super) fn link(&mut self, ends: Ends) -> &mut Link {
-        let seed = self.seed;
-        self.links
-            .entry(ends)
-            .or_insert_with(|| Link::new(ends.seed(seed)))
+        let new = || Link::new(ends.seed(self.seed));
+        self.links.entry(ends).or_insert_with(new)
     }
 }
 

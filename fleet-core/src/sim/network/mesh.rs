@@ -1,9 +1,9 @@
 //! Who hears whom, and who passes on for whom.
 
-use std::collections::VecDeque;
 use std::time::Duration;
 
 use super::topology::Topology;
+use crate::graph::BreadthFirst;
 use crate::ids::NodeId;
 use crate::place::Point;
 use crate::sorted::{Sort, SortedMap, SortedSet};
@@ -27,7 +27,7 @@ pub(super) enum Root {
 type Tree = Vec<Option<usize>>;
 
 /// The nodes, by numbers, and the ways between them, which are kept until something changes.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(super) struct Mesh {
     topology: Topology,
     nodes: Vec<NodeId>,
@@ -43,12 +43,7 @@ impl Mesh {
     pub(super) fn new(topology: Topology) -> Self {
         Mesh {
             topology,
-            nodes: Vec::new(),
-            machines: Vec::new(),
-            down: SortedSet::new(),
-            looked: None,
-            neighbours: Vec::new(),
-            trees: SortedMap::new(),
+            ..Mesh::default()
         }
     }
 
@@ -188,13 +183,16 @@ fn grow(
     usable: impl Fn(usize, usize) -> bool,
 ) -> Tree {
     let mut tree = vec![None; neighbours.len()];
-    tree[root] = Some(root);
-    let mut queue = VecDeque::from([root]);
-    while let Some(near) = queue.pop_front() {
-        for far in neighbours[near].iter().filter(|_| passes(near)) {
-            if tree[*far].is_none() && usable(near, *far) {
-                tree[*far] = Some(near);
-                queue.push_back(*far);
+    let mut search = BreadthFirst::new([(root as u32, root)]);
+    while let Some((near, parent)) = search.pop() {
+        let near = near as usize;
+        tree[near] = Some(parent);
+        if !passes(near) {
+            continue;
+        }
+        for &far in &neighbours[near] {
+            if !search.has_reached(far as u32) && usable(near, far) {
+                search.reach(far as u32, near);
             }
         }
     }

@@ -222,11 +222,8 @@ impl Network {
             .filter(|spike| spike.from <= now && now < spike.until);
         let extra: Duration = spikes.map(|spike| spike.extra).sum();
         let first = at + self.delay(&faults) + extra;
-        let second = if self.happens(faults.duplicate) {
-            Some(at + self.delay(&faults) + extra)
-        } else {
-            None
-        };
+        let is_doubled = self.happens(faults.duplicate);
+        let second = is_doubled.then(|| at + self.delay(&faults) + extra);
         [Some(first), second]
     }
 
@@ -248,15 +245,10 @@ impl Network {
     }
 
     fn delay(&mut self, faults: &Faults) -> Duration {
-        let Faults {
-            delay_min: min,
-            delay_max: max,
-            reorder,
-            ..
-        } = *faults;
+        let (min, max) = (faults.delay_min, faults.delay_max);
         let spread = |random: &mut Xoshiro256PlusPlus, span: Duration| span.mul_f64(random.random::<f64>());
         let usual = min + spread(&mut self.random, max - min);
-        if self.happens(reorder) {
+        if self.happens(faults.reorder) {
             usual + spread(&mut self.random, max * 10)
         } else {
             usual

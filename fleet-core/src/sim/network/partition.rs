@@ -1,4 +1,5 @@
 use std::collections::BTreeSet;
+use std::ops::Range;
 use std::time::Duration;
 
 use crate::ids::NodeId;
@@ -30,6 +31,19 @@ pub enum Direction {
 }
 
 impl Partition {
+    pub(in crate::sim) fn new(
+        during: Range<Time>,
+        nodes: impl IntoIterator<Item = NodeId>,
+        direction: Direction,
+    ) -> Self {
+        Partition {
+            from: during.start,
+            until: during.end,
+            nodes: nodes.into_iter().collect(),
+            direction,
+        }
+    }
+
     fn swallows(&self, from: NodeId, to: NodeId) -> bool {
         let (from, to) = (self.nodes.contains(&from), self.nodes.contains(&to));
         match self.direction {
@@ -64,8 +78,7 @@ impl Partitions {
     pub(super) fn new(all: Vec<Partition>) -> Self {
         Partitions {
             all,
-            active: Vec::new(),
-            next: Time::ZERO,
+            ..Partitions::default()
         }
     }
 

@@ -6,9 +6,9 @@ use std::time::Duration;
 use crate::place::Point;
 use crate::resource::{Kind, Region, Resource};
 use crate::robot::{BatterySpec, Robot, RobotSpec};
-use crate::sim::draw::{Random, time};
+use crate::sim::draw::Random;
 use crate::sim::storm::MENDED;
-use crate::sim::{Direction, Mishap, Partition, Storm, Trouble};
+use crate::sim::{Direction, Partition, Storm, Trouble};
 
 /// Keeps these draws apart from those of the storm itself.
 const STREAM: u64 = 0x7265_736f_7572_6365;
@@ -46,7 +46,7 @@ impl Storm {
             resources[0].users = self.robots[0].abilities().clone();
         }
         self.config.resources = resources;
-        for _ in 0..[0, 0, 1, 6][random.below(4) as usize] {
+        for _ in 0..random.pick(&[0, 0, 1, 6]) {
             self.draw_blackout(&mut random);
         }
         if is_crowded(self.seed) {
@@ -68,26 +68,15 @@ impl Storm {
 
     /// All witnesses restart at once, while robots that may hold slots cannot remind them.
     fn draw_blackout(&mut self, random: &mut Random) {
-        let at = time(random.between(5.0, MENDED));
+        let at = random.moment(5.0, MENDED);
         let robots = self.robots.iter().map(|robot| robot.id().node());
         let nodes: BTreeSet<_> = robots.filter(|_| random.chance(0.5)).collect();
         let until = at + random.span(2.0, 10.0);
-        self.partitions.push(Partition {
-            from: at,
-            until,
-            nodes,
-            direction: Direction::Both,
-        });
-        let what = Trouble::Crash {
-            restart: Some(Duration::from_millis(50)),
-            memory: true,
-        };
-        self.mishaps
-            .extend(self.config.witnesses.iter().map(|node| Mishap {
-                node: *node,
-                at,
-                what,
-            }));
+        self.partitions
+            .push(Partition::new(at..until, nodes, Direction::Both));
+        for node in self.config.witnesses.clone() {
+            self.add_mishap(node, at, Trouble::crash(Some(Duration::from_millis(50))));
+        }
     }
 }
 
@@ -114,16 +103,12 @@ fn low_battery(random: &mut Random) -> BatterySpec {
 }
 
 fn resource(k: u32, random: &mut Random) -> Resource {
-    let kind = [Kind::Bay, Kind::Door, Kind::Lift, Kind::Zone, Kind::Dock][random.below(5) as usize];
+    let kind = random.pick(&[Kind::Bay, Kind::Door, Kind::Lift, Kind::Zone, Kind::Dock]);
     let mut resource = Resource::new(format!("{}-{k}", kind.name()), kind);
-    resource.capacity = [1, 1, 2, 3][random.below(4) as usize];
+    resource.capacity = random.pick(&[1, 1, 2, 3]);
     // On the raster of the stops, and away from the chargers and the refuge in its corners.
-    let point = |random: &mut Random| {
-        Point::new(
-            f64::from(1 + random.below(5)) * 5.0,
-            f64::from(1 + random.below(5)) * 5.0,
-        )
-    };
+    let coordinate = |random: &mut Random| f64::from(1 + random.below(5)) * 5.0;
+    let point = |random: &mut Random| Point::new(coordinate(random), coordinate(random));
     let centre = point(random);
     match kind {
         Kind::Dock | Kind::Lift => resource.stops = vec![centre.into(), point(random).into()],

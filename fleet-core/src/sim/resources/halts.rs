@@ -5,7 +5,7 @@ use std::time::Duration;
 use crate::ids::RobotId;
 use crate::membership::HaltState;
 use crate::sim::Storm;
-use crate::sim::draw::{Random, time};
+use crate::sim::draw::Random;
 use crate::sim::happening::Observer;
 use crate::sim::storm::LAST;
 use crate::sim::world::{Sim, SimEvent};
@@ -20,7 +20,7 @@ impl Sim {
         let mut random = Random::new(storm.seed ^ STREAM);
         for robot in storm.robots.iter().filter(|_| !storm.config.resources.is_empty()) {
             if random.chance(0.15) {
-                let at = time(random.between(2.0, LAST));
+                let at = random.moment(2.0, LAST);
                 self.agenda.enter(at, SimEvent::Halt(robot.id(), true));
                 self.agenda
                     .enter(at + random.span(1.0, 25.0), SimEvent::Halt(robot.id(), false));
@@ -32,10 +32,8 @@ impl Sim {
         let is_halted = self.nodes().any(|node| {
             (node.id() == robot.node() && node.is_halted()) || node.halt_of(robot) != HaltState::Free
         });
-        for witness in self.witnesses.clone().into_iter().filter(|_| halt || is_halted) {
-            self.with(witness, observer, |node, now, travel| {
-                node.leads(now) && node.halt(now, robot, halt, travel).is_ok()
-            });
+        if halt || is_halted {
+            self.at_leaders(observer, |turn| turn.halt(robot, halt));
         }
         // A witness that is down may bring the halt back.
         if !halt {

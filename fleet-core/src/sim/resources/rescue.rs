@@ -20,7 +20,9 @@ impl Sim {
                 false => sim.carry_out(slot, observer),
             };
             if was_down && !place.up && is_out(self, observer) {
-                self.free_after(slot, observer);
+                // A witness that refuses is asked again at the next visit.
+                let robot = self.slots[slot].node.id().robot();
+                self.at_leaders(observer, |turn| turn.free_resources(robot, None));
             }
         }
     }
@@ -40,15 +42,5 @@ impl Sim {
         body.carry_to(outside);
         self.show(slot, observer);
         true
-    }
-
-    fn free_after(&mut self, slot: usize, observer: &mut dyn Observer) {
-        let robot = self.slots[slot].node.id().robot();
-        for witness in self.witnesses.clone() {
-            // A witness that refuses is asked again at the next visit.
-            self.with(witness, observer, |node, now, travel| {
-                node.leads(now) && node.free_resources(now, robot, None, travel).is_ok()
-            });
-        }
     }
 }

@@ -14,6 +14,7 @@ use crate::time::Time;
 /// A node, the number of its process, and what it asks for.
 pub(super) type Asker = (NodeId, u32, Purpose);
 
+#[derive(Default)]
 pub(super) struct Waits {
     resources: Vec<Resource>,
     /// From when the faults delay no request any more.
@@ -36,6 +37,7 @@ pub(super) struct Waits {
     longest: SortedMap<bool, Duration>,
 }
 
+#[derive(Default)]
 struct Wait {
     since: Time,
     names: Vec<String>,
@@ -80,10 +82,7 @@ impl Waits {
                 .unwrap_or(0),
             work: tasks.map(work).max().unwrap_or_default(),
             charging: storm.setup().charging_time,
-            waiting: SortedMap::new(),
-            holding: SortedMap::new(),
-            watched: SortedSet::new(),
-            longest: SortedMap::new(),
+            ..Waits::default()
         }
     }
 
@@ -132,10 +131,7 @@ impl Waits {
         let wait = Wait {
             since: now,
             names,
-            stalled: None,
-            passed: None,
-            due: None,
-            lets_pass: Time::ZERO,
+            ..Wait::default()
         };
         self.waiting.insert(asker, wait);
     }

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use super::draw::is_crowded;
 use crate::sim::Storm;
-use crate::sim::draw::{Random, time};
+use crate::sim::draw::Random;
 use crate::sim::happening::Observer;
 use crate::sim::world::{Sim, SimEvent};
 
@@ -31,7 +31,7 @@ impl Sim {
         let mut random = Random::new(storm.seed ^ STREAM);
         for visit in 0..1 + random.below(6) {
             let resource = &resources[random.below(resources.len() as u32) as usize].name;
-            let mut at = time(random.between(0.0, 250.0));
+            let mut at = random.moment(0.0, 250.0);
             // A later call extends the hold, shortens it or releases it, perhaps at another leader.
             for _ in 0..1 + random.below(3) {
                 let sighting = Sighting {
@@ -46,15 +46,10 @@ impl Sim {
     }
 
     pub(in crate::sim) fn hold_for(&mut self, sighting: &Sighting, observer: &mut dyn Observer) {
-        let Sighting {
-            robot,
-            resource,
-            span,
-        } = sighting;
-        for witness in self.witnesses.clone() {
-            self.with(witness, observer, |node, now, travel| {
-                node.leads(now) && node.hold_for(now, robot, resource, *span, travel).is_ok()
-            });
-        }
+        let (robot, resource) = (&sighting.robot, &sighting.resource);
+        self.at_leaders(observer, |turn| {
+            turn.node
+                .hold_for(turn.now, robot, resource, sighting.span, turn.travel)
+        });
     }
 }

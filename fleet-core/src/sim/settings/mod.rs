@@ -27,9 +27,8 @@ use super::cluster::Cluster;
 use super::trial::{Case, Coverage, Parts, Verdict};
 use super::{Observer, Violation};
 use crate::config::Config;
-use crate::ids::NodeId;
 use crate::time::Time;
-use plan::{Plan, Seconds};
+use plan::Plan;
 use writers::Writers;
 
 /// The first machines are robots.
@@ -87,14 +86,7 @@ struct Storm {
     random: Random,
     cluster: Cluster,
     config: Config,
-    /// The witnesses that are to take over, until that begins.
-    successors: Option<Vec<NodeId>>,
-    /// Whether nodes ask before they take part.
-    joins: bool,
-    /// The chance of a write in each tick.
-    writes: f64,
-    crashes_in: Seconds,
-    writes_in: Seconds,
+    plan: Plan,
     writers: Writers,
     coverage: Coverage,
 }

@@ -20,8 +20,11 @@ pub(super) struct Plan {
     /// Crashes and writes depend on the state of the fleet, so the run draws them from this.
     pub(super) random: Random,
     pub(super) config: Config,
+    /// The witnesses that are to take over, until that begins.
     pub(super) successors: Option<Vec<NodeId>>,
+    /// Whether nodes ask before they take part.
     pub(super) joins: bool,
+    /// The chance of a write in each tick.
     pub(super) writes: f64,
     /// The seconds before the calm in which nodes may crash, and those in which they may write.
     pub(super) crashes_in: Seconds,
@@ -47,15 +50,11 @@ fn ids(machines: Range<usize>) -> Vec<NodeId> {
 
 fn draw_partition(random: &mut Random) -> Partition {
     let from = Time::from_micros(random.random_range(0..CALM.as_micros()));
-    Partition {
-        from,
-        until: CALM.min(from + Duration::from_millis(random.random_range(300..12_000))),
-        nodes: ids(0..MACHINES)
-            .into_iter()
-            .filter(|_| random.random_bool(0.3))
-            .collect(),
-        direction: [Direction::Both, Direction::In, Direction::Out][random.random_range(0..3)],
-    }
+    let until = CALM.min(from + Duration::from_millis(random.random_range(300..12_000)));
+    let mut nodes = ids(0..MACHINES);
+    nodes.retain(|_| random.random_bool(0.3));
+    let direction = [Direction::Both, Direction::In, Direction::Out][random.random_range(0..3)];
+    Partition::new(from..until, nodes, direction)
 }
 
 impl Plan {

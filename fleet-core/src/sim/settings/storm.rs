@@ -5,11 +5,9 @@ use rand::RngExt;
 use super::plan::Plan;
 use super::writers::Writers;
 use super::{Broken, CALM, END, MACHINES, ROBOTS, Storm, TICK};
-use crate::config::Config;
 use crate::node::Node;
 use crate::place::Place;
 use crate::robot::{Robot, RobotSpec};
-use crate::sim::Faults;
 use crate::sim::trial::Coverage;
 use crate::time::UtcTime;
 
@@ -19,11 +17,7 @@ impl Storm {
             random: plan.random.clone(),
             cluster: plan.cluster(),
             config: plan.config.clone(),
-            successors: plan.successors.clone(),
-            joins: plan.joins,
-            writes: plan.writes,
-            crashes_in: plan.crashes_in,
-            writes_in: plan.writes_in,
+            plan: plan.clone(),
             writers: Writers::default(),
             coverage,
         }
@@ -33,16 +27,12 @@ impl Storm {
         (0..MACHINES).try_for_each(|at| self.start(at))?;
         while self.cluster.now < CALM {
             self.disturb()?;
-            if self.random.random_bool(self.writes) && self.writes_in.has(self.cluster.now) {
+            if self.random.random_bool(self.plan.writes) && self.plan.writes_in.has(self.cluster.now) {
                 self.write(0.6);
             }
             self.tick()?;
         }
-        self.cluster.network.set_faults(Faults::default());
-        self.cluster
-            .machines
-            .iter_mut()
-            .for_each(|machine| machine.fuse = None);
+        self.cluster.begin_calm();
         // Without a new write first, which would hide a version that does not spread by itself.
         self.settle(0)?;
         self.settle(self.writers.latest() + 1)
@@ -87,7 +77,7 @@ impl Storm {
     }
 
     pub(super) fn disturb(&mut self) -> Result<(), Broken> {
-        let crashes = self.crashes_in.has(self.cluster.now);
+        let crashes = self.plan.crashes_in.has(self.cluster.now);
         for at in 0..MACHINES {
             let machine = &mut self.cluster.machines[at];
             match (&machine.node, self.random.random_range(0..200)) {
@@ -137,7 +127,7 @@ impl Storm {
             .map_err(|error| ("setup", error.to_string()))?
             .with_memory(&machine.journal);
         let node = node.map_err(|error| ("setup", error.to_string()))?;
-        machine.node = Some(if self.joins {
+        machine.node = Some(if self.plan.joins {
             node.joining(self.random.random())
         } else {
             node
@@ -162,22 +152,17 @@ impl Storm {
         if !self.config.successors.is_empty() && (0..MACHINES).all(is_ready) {
             self.config.witnesses = std::mem::take(&mut self.config.successors);
             self.coverage.count("witnesses: changed", 1);
-        } else if let Some(successors) = self.successors.take_if(|_| self.random.random_bool(0.03)) {
+        } else if let Some(successors) = self.plan.successors.take_if(|_| self.random.random_bool(0.03)) {
             self.config.successors = successors;
         } else {
             return;
         }
         self.config.edition += 1;
         for at in 0..MACHINES {
-            let Config {
-                edition,
-                witnesses,
-                successors,
-                ..
-            } = self.config.clone();
+            let next = self.config.clone();
             self.cluster.call(at, |turn| {
                 turn.node
-                    .change_witnesses(turn.now, edition, witnesses, successors)
+                    .change_witnesses(turn.now, next.edition, next.witnesses, next.successors)
             });
             if at >= ROBOTS && !self.is_witness(at) {
                 self.cluster.machines[at].node = None;

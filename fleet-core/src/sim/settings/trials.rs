@@ -4,13 +4,12 @@ use std::time::Duration;
 
 use rand::RngExt;
 
-use super::writers::robot;
+use super::writers::{declare, set_members};
 use super::{Broken, CALM, END, MACHINES, ROBOTS, Storm, TICK};
 use crate::health::{Effect, Restriction};
 use crate::node::Node;
 use crate::output::Event;
-use crate::settings::{Change, FleetSettings, Item, Key, Layer, Parameter, Parameters, Value, Values};
-use crate::sim::Faults;
+use crate::settings::{Change, FleetSettings, Item, Key, Layer, Parameters, Value, Values};
 use crate::sorted::SortedSet;
 use crate::time::Time;
 
@@ -63,21 +62,17 @@ impl Storm {
         (0..MACHINES).try_for_each(|at| self.start(at))?;
         while self.cluster.now < CALM {
             // With a crash in every tick, no robot would ever be healthy for long enough.
-            if self.random.random_bool(self.writes) {
+            if self.random.random_bool(self.plan.writes) {
                 self.disturb()?;
             }
             let defect = self.draw_defect();
-            if self.writes_in.has(self.cluster.now) {
+            if self.plan.writes_in.has(self.cluster.now) {
                 self.stage(&mut trials, defect);
             }
             self.tick_trials(&mut trials)?;
         }
-        self.cluster.network.set_faults(Faults::default());
-        self.successors = None;
-        self.cluster
-            .machines
-            .iter_mut()
-            .for_each(|machine| machine.fuse = None);
+        self.cluster.begin_calm();
+        self.plan.successors = None;
         self.settle_trials(&mut trials)?;
         let (first, defect) = (trials.defects.len() + 1, self.draw_defect());
         let (version, end) = (trials.latest.version(), self.cluster.now + END.since(CALM));
@@ -265,15 +260,9 @@ impl Trials {
 fn change(settings: &FleetSettings, attempt: usize) -> Change {
     let mut change = Change::new(settings, "storm", "test");
     change.stage = Some(GROUPS[0].0.into());
-    change.set(
-        Key::Parameter(NAME.into()),
-        Item::Parameter(Parameter::new(Value::Integer(0))),
-    );
+    declare(&mut change, NAME);
     for (group, robots) in GROUPS {
-        change.set(
-            Key::Members(group.into()),
-            Item::Members(robots.iter().copied().map(robot).collect()),
-        );
+        set_members(&mut change, group, robots);
     }
     for (name, value) in [
         (NAME, Value::Integer(attempt as i64)),

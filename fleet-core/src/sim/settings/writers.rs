@@ -41,8 +41,19 @@ pub(super) struct Writers {
     runs: [u64; MACHINES],
 }
 
-pub(super) fn robot(at: usize) -> RobotId {
+fn robot(at: usize) -> RobotId {
     RobotId::from_u128(at as u128 + 1)
+}
+
+/// Declares a parameter whose default is 0.
+pub(super) fn declare(change: &mut Change, name: &str) {
+    let parameter = Parameter::new(Value::Integer(0));
+    change.set(Key::Parameter(name.into()), Item::Parameter(parameter));
+}
+
+pub(super) fn set_members(change: &mut Change, group: &str, robots: &[usize]) {
+    let members = robots.iter().copied().map(robot).collect();
+    change.set(Key::Members(group.into()), Item::Members(members));
 }
 
 impl Model {
@@ -98,15 +109,9 @@ impl Writers {
         } else {
             let (index, value) = (random.random_range(0..3), change.request as i64 + 1);
             let layer = &[Layer::Fleet, Layer::Group(GROUP.into()), Layer::Robot(robot(2))][index];
-            change.set(
-                Key::Members(GROUP.into()),
-                Item::Members([robot(1), robot(2)].into()),
-            );
+            set_members(&mut change, GROUP, &[1, 2]);
             for name in NAMES {
-                change.set(
-                    Key::Parameter(name.into()),
-                    Item::Parameter(Parameter::new(Value::Integer(0))),
-                );
+                declare(&mut change, name);
                 change.set(
                     Key::Value(layer.clone(), name.into()),
                     Item::Value(Value::Integer(value)),

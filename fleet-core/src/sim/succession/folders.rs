@@ -62,9 +62,9 @@ impl Sim {
         if storm.night.take_if(|night| now >= *night).is_some() {
             self.succession.covered.push("succession: a night");
             for slot in 0..self.slots.len() {
-                let (restart, memory) = (Some(storm.random.span(1.0, 15.0)), true);
+                let what = Trouble::crash(Some(storm.random.span(1.0, 15.0)));
                 if self.slots[slot].up {
-                    self.befall(slot, Trouble::Crash { restart, memory }, observer);
+                    self.befall(slot, what, observer);
                 }
             }
         }

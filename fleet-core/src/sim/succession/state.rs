@@ -60,13 +60,8 @@ impl State {
 impl Sim {
     /// A node has taken `edition`. W1: no two nodes have different witnesses under one number, and W2: they are of this fleet.
     pub(in crate::sim) fn follow_edition(&mut self, edition: &Edition) {
-        let state = &mut self.succession;
-        if edition
-            .quorum()
-            .all()
-            .iter()
-            .any(|node| !self.index.contains_key(node))
-        {
+        let (state, quorum) = (&mut self.succession, edition.quorum());
+        if quorum.all().iter().any(|node| !self.index.contains_key(node)) {
             state.broken = Some((
                 "W2",
                 format!("a node has taken {edition:?}, which is of another fleet"),
@@ -74,7 +69,7 @@ impl Sim {
             return;
         }
         if let Some(known) = state.editions.get(&edition.number) {
-            if known.quorum() != edition.quorum() {
+            if known.quorum() != quorum {
                 state.broken = Some(("W1", format!("one node has {known:?}, another {edition:?}")));
             }
             return;
@@ -92,12 +87,7 @@ impl Sim {
                 Some(false) => "succession: first step",
                 None => "succession: second step",
             });
-            self.witnesses = edition
-                .quorum()
-                .all()
-                .iter()
-                .map(|node| self.index[node])
-                .collect();
+            self.witnesses = quorum.all().iter().map(|node| self.index[node]).collect();
         }
         state.editions.insert(edition.number, edition.clone());
     }
@@ -128,8 +118,7 @@ impl Sim {
             return;
         }
         for slot in self.witnesses.clone() {
-            let is_flat = self.slots[slot].body.as_ref().is_some_and(|it| it.is_empty());
-            if !is_flat && self.floor.bring_back(slot) {
+            if !self.slots[slot].is_flat() && self.floor.bring_back(slot) {
                 self.succession.covered.push(RESCUE);
 
                 self.restart(slot, true, observer);
@@ -148,7 +137,7 @@ impl Sim {
         storm.lost.retain(|lost| !self.slots[*lost].up);
         let is_whole = |other: usize| {
             let place = &self.slots[other];
-            let is_gone = storm.lost.contains(&other) || place.body.as_ref().is_some_and(|it| it.is_empty());
+            let is_gone = storm.lost.contains(&other) || place.is_flat();
             match self.witnesses.contains(&other) {
                 // One that is down may have died before its memory was on its disk.
                 true => !is_gone && place.up && place.node.is_ready(),
@@ -177,9 +166,6 @@ impl Sim {
             }
             return what;
         }
-        Trouble::Crash {
-            restart: restart.or(Some(APART)),
-            memory: true,
-        }
+        Trouble::crash(restart.or(Some(APART)))
     }
 }

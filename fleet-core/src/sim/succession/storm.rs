@@ -6,7 +6,7 @@ use std::time::Duration;
 use super::state::{Stirring, Write};
 use crate::node::{CutOff, Node, Succession};
 use crate::orders::Rights;
-use crate::sim::draw::{Random, time};
+use crate::sim::draw::Random;
 use crate::sim::happening::Observer;
 use crate::sim::mishap::Trouble;
 use crate::sim::setup::SetupError;
@@ -52,7 +52,7 @@ impl Sim {
         self.succession.storm = Some(Stirring {
             is_founded,
             old_folder: None,
-            night: random.chance(0.3).then(|| time(random.between(5.0, LAST))),
+            night: random.chance(0.3).then(|| random.moment(5.0, LAST)),
             random,
             calm,
             seen: 0,
@@ -75,7 +75,7 @@ impl Sim {
         }
         self.restore_majority(observer);
         self.tend_folders(&mut storm, observer);
-        let witness = self.witnesses[storm.random.below(self.witnesses.len() as u32) as usize];
+        let witness = storm.random.pick(&self.witnesses);
         if storm.write.is_none() && self.now < storm.calm {
             storm.write = self.write_letter(witness, storm.random.below(256) as u8, observer);
         }
@@ -102,11 +102,7 @@ impl Sim {
         let is_new = latest.is_some_and(|it| std::mem::replace(&mut storm.seen, it.number) != it.number);
         let mut slot = witness;
         if is_new && random.chance(0.5) {
-            let leads = |slot: &&usize| {
-                self.slots[**slot]
-                    .node
-                    .leads(self.slots[**slot].clock.show(self.now))
-            };
+            let leads = |slot: &&usize| self.slots[**slot].leads(self.now);
             let (name, victim) = match random.chance(0.6) {
                 true => (
                     "succession: the leader dies between the steps",

@@ -211,19 +211,15 @@ impl Updates {
 
     fn run_program(&mut self, sim: &mut Sim, slot: usize, observer: &mut dyn Observer) {
         let place = &sim.slots[slot];
-        let Some(body) = place.body.as_ref().filter(|_| place.up && place.asleep.is_none()) else {
+        let Some(body) = place.body.as_ref().filter(|_| place.runs()) else {
             return;
         };
         let robot = place.node.id().robot();
         let software = self.software(robot, place.boot, body.doing(), sim.now);
         let is_healthy = software.healthy;
-        let job = sim.with(slot, observer, |node, now, travel| {
-            let mut turn = node.turn(now, travel);
-            turn.restrict(Restriction::new(
-                if is_healthy { Effect::None } else { Effect::Drain },
-                [],
-            ))
-            .ok()?;
+        let effect = if is_healthy { Effect::None } else { Effect::Drain };
+        let job = sim.turn(slot, observer, |turn| {
+            turn.restrict(Restriction::new(effect, [])).ok()?;
             turn.set_software(software).ok()?;
             turn.take_update_job()
         });
@@ -272,19 +268,10 @@ impl Updates {
                 }
                 machine.has_new = matches!(job, Job::Install(_)) && defect != Some(Defect::FallsBack);
                 let restart = (defect != Some(Defect::Dies)).then_some(self.setup.install);
-                return sim.befall(
-                    slot,
-                    Trouble::Crash {
-                        restart,
-                        memory: true,
-                    },
-                    observer,
-                );
+                return sim.befall(slot, Trouble::crash(restart), observer);
             }
         };
-        sim.with(slot, observer, |node, now, travel| {
-            node.turn(now, travel).finish_update_job(result)
-        });
+        sim.turn(slot, observer, |turn| turn.finish_update_job(result));
     }
 }
 

@@ -7,7 +7,7 @@ use crate::ids::RobotId;
 use crate::regime::Strategy;
 use crate::robot::{Robot, RobotSpec};
 use crate::rollout::{Command, Group, OnFailure, Plan, Progress, Resume, Stage, Threshold};
-use crate::sim::draw::{Random, time};
+use crate::sim::draw::Random;
 use crate::sim::trial::{Case, Coverage, Parts, Verdict};
 use crate::sim::{Invariants, Observer, Scale, Sim, Storm, Violation, Wish};
 use crate::sorted::SortedSet;
@@ -58,12 +58,12 @@ impl UpdateStorm {
         let mut random = Random::new(seed ^ 0x726f_6c6c_6f75_7421);
         let storm = fleet(seed, &mut random);
         let setup = draw(&storm, &mut random);
-        let abort = random.chance(0.2).then(|| time(random.between(10.0, 120.0)));
+        let abort = random.chance(0.2).then(|| random.moment(10.0, 120.0));
         let retries = random.below(3);
         let ill = |robot: &Robot| {
             random
                 .chance(0.15)
-                .then(|| (robot.id(), time(random.between(5.0, 60.0))))
+                .then(|| (robot.id(), random.moment(5.0, 60.0)))
         };
         let ill = storm.robots.iter().filter_map(ill).collect();
         UpdateStorm {
@@ -103,7 +103,7 @@ impl Case for UpdateStorm {
             Err(error) => (Some(("setup", error.to_string())), Time::ZERO),
         };
         let mut coverage = Coverage::default();
-        trial.seen.into_iter().for_each(|name| coverage.count(name, 1));
+        coverage.count_each(trial.seen);
         let mut verdict = Verdict::new(broken, coverage, over);
         verdict.violation = tasks.violation().cloned().or(verdict.violation);
         verdict
@@ -207,12 +207,8 @@ impl Trial {
 
 fn draw(storm: &Storm, random: &mut Random) -> UpdateSetup {
     use Defect::{Dies, FallsBack, InstallerFails, NeverSafe, Refuses, Relapses, Unhealthy};
-    let mut setup = UpdateSetup::new(
-        time(random.between(0.0, 20.0)),
-        plan(random),
-        random.span(0.1, 8.0),
-    );
-    let (share, mut survivors) = ([0.0, 0.15, 0.15, 1.0][random.below(4) as usize], Vec::new());
+    let mut setup = UpdateSetup::new(random.moment(0.0, 20.0), plan(random), random.span(0.1, 8.0));
+    let (share, mut survivors) = (random.pick(&[0.0, 0.15, 0.15, 1.0]), Vec::new());
     for (k, robot) in storm.robots.iter().enumerate() {
         let id = robot.id();
         setup.cells.insert(id, format!("cell-{}", k % 2));

@@ -14,7 +14,7 @@ use crate::message::{Posting, Scope};
 use crate::place::Place;
 use crate::sorted::{SortedMap, SortedSet};
 use crate::task::{OnLoss, Task};
-use crate::time::{Time, UtcTime};
+use crate::time::{Repeat, Time, UtcTime};
 
 /// One task. Its parts only grow, so that it does not matter in which order they are heard, and from whom.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -162,7 +162,7 @@ pub(super) struct Board {
     unclaimed: SortedMap<TaskId, (Epoch, Time)>,
     /// Those that may still lack their actions, and when a robot may be asked for them again.
     incomplete: SortedSet<TaskId>,
-    next_question: Time,
+    next_question: Repeat,
 }
 
 impl Board {
@@ -302,11 +302,8 @@ impl Board {
         let posts = &self.posts;
         self.incomplete
             .retain(|task| posts.get(task).is_some_and(Post::lacks_actions));
-        if self.incomplete.is_empty() || !(is_witness || now >= self.next_question) {
+        if self.incomplete.is_empty() || !(is_witness || self.next_question.is_due(now, config.retry)) {
             return Vec::new();
-        }
-        if !is_witness {
-            self.next_question = now + config.retry;
         }
         self.incomplete
             .iter()

@@ -11,7 +11,7 @@ use crate::message::{self, Message, Scope};
 use crate::schedule::Schedule;
 use crate::sorted::SortedSet;
 use crate::task::Task;
-use crate::time::Time;
+use crate::time::Repeat;
 use crate::transport::Class;
 
 impl Distributed {
@@ -26,7 +26,7 @@ impl Distributed {
             false => Advice::default(),
         };
         self.see_circle();
-        self.next_sign = Time::ZERO;
+        self.next_sign = Repeat::default();
         self.agenda.stir(cx);
     }
 

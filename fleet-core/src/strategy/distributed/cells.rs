@@ -52,7 +52,7 @@ pub(super) struct Body {
 }
 
 /// What one node knows of cells.
-#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub(super) struct Cells {
     me: NodeId,
     boot: u32,
@@ -76,14 +76,7 @@ impl Cells {
         Cells {
             me,
             boot,
-            number: 0,
-            peers: SortedMap::new(),
-            known: SortedMap::new(),
-            follows: None,
-            outside: 0,
-            alone: 0,
-            circle: SortedSet::new(),
-            moved: false,
+            ..Cells::default()
         }
     }
 

@@ -51,7 +51,7 @@ use crate::message::{Message, Posting, Scope};
 use crate::regime::Strategy;
 use crate::schedule::Schedule;
 use crate::sorted::{SortedMap, SortedSet};
-use crate::time::Time;
+use crate::time::{Repeat, Time};
 
 pub(crate) use bid::Robot;
 pub(crate) use bidding::Claims;
@@ -104,9 +104,9 @@ pub(crate) struct Distributed {
     number: u32,
     /// Those whom a sign named last; none if somebody has asked since.
     named: Option<Vec<NodeId>>,
-    next_sign: Time,
+    next_sign: Repeat,
     /// Not before then is a neighbour asked what it knows.
-    next_question: Time,
+    next_question: Repeat,
 }
 
 impl Distributed {
@@ -149,8 +149,8 @@ impl Distributed {
             has_chosen: false,
             number: 0,
             named: None,
-            next_sign: Time::ZERO,
-            next_question: Time::ZERO,
+            next_sign: Repeat::default(),
+            next_question: Repeat::default(),
         }
     }
 
@@ -175,7 +175,9 @@ impl Distributed {
     pub(crate) fn next_timeout(&self) -> Time {
         let choosing = self.choosing.due().unwrap_or(Time::NEVER);
         match self.takes_part() {
-            true => self.next_sign.min(self.agenda.next_timeout()).min(choosing),
+            true => choosing
+                .min(self.next_sign.next())
+                .min(self.agenda.next_timeout()),
             false => Time::NEVER,
         }
     }
@@ -215,7 +217,7 @@ impl Distributed {
         self.send_news(cx);
         self.leave_cell(cx);
         self.shortlist = None;
-        self.next_sign = Time::ZERO;
+        self.next_sign = Repeat::default();
         self.agenda.calm();
     }
 
@@ -237,8 +239,7 @@ impl Distributed {
         }
         let now = cx.now.time;
         let mut robot = robot;
-        if now >= self.next_sign {
-            self.next_sign = now + cx.config.heartbeat;
+        if self.next_sign.is_due(now, cx.config.heartbeat) {
             self.forget_old_shortlist(cx);
             self.forget_old_advice(cx);
             self.board.tidy(now, cx.config.remember);

@@ -16,7 +16,7 @@ const MANY: usize = 32;
 const PATIENCE: u32 = 8;
 
 /// A node that is heard directly.
-#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 struct Neighbour {
     heard: Time,
     /// The sum over those whom it hears, and itself.
@@ -32,14 +32,10 @@ struct Neighbour {
 }
 
 impl Neighbour {
-    const fn new(now: Time) -> Self {
+    fn new(now: Time) -> Self {
         Neighbour {
             heard: now,
-            reach: 0,
-            neighbours: Vec::new(),
-            unknown: 0,
-            steady: 0,
-            differs: None,
+            ..Neighbour::default()
         }
     }
 }
@@ -66,7 +62,7 @@ struct Presence {
 }
 
 /// The nodes that this one hears directly, and all that it has heard of.
-#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub(super) struct Neighbours {
     me: NodeId,
     neighbours: SortedMap<NodeId, Neighbour>,
@@ -85,10 +81,8 @@ impl Neighbours {
     pub(super) fn new(me: NodeId) -> Self {
         Neighbours {
             me,
-            neighbours: SortedMap::new(),
-            presences: SortedMap::new(),
-            all: Vec::new(),
             reach: sum([&me]),
+            ..Neighbours::default()
         }
     }
 

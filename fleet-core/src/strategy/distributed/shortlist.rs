@@ -12,7 +12,7 @@ use crate::ids::{NodeId, RobotId, TaskId};
 use crate::ledger::fingerprint;
 use crate::message::{Compare, Message, Posting, Scope, Sign};
 use crate::sorted::{SortedMap, SortedSet};
-use crate::time::Time;
+use crate::time::{Repeat, Time};
 use crate::transport::Class;
 
 /// During its first signs, the shortlist of a node in a large fleet is probably on the way.
@@ -31,7 +31,7 @@ pub(super) struct Shortlist {
     digest: u64,
     expected: u64,
     /// When to ask for what is still missing then.
-    next_question: Option<Time>,
+    next_question: Option<Repeat>,
     rivals: Vec<NodeId>,
     /// When the bundle of each other robot was heard last.
     bundles: SortedMap<RobotId, Time>,
@@ -53,7 +53,7 @@ impl Shortlist {
     }
 
     fn ask_by(&mut self, at: Time) {
-        self.next_question = Some(self.next_question.map_or(at, |earlier| earlier.min(at)));
+        self.next_question.get_or_insert(Repeat::at(at)).bring_forward(at);
     }
 }
 
@@ -179,16 +179,17 @@ impl Distributed {
     pub(super) fn ask_for_missing(&mut self, cx: &mut Context<'_>) {
         let now = cx.now.time;
         let Some(list) = &mut self.shortlist else { return };
-        if list.next_question.is_some_and(|at| at <= now) {
+        if list.next_question.is_some_and(|next| next.has_come(now)) {
             let (from, is_lost) = (list.from, list.expected != list.digest);
             if is_lost {
                 cx.out
                     .send(from, Class::Control, Message::Compare(Compare::shortlist()));
             }
             let waits = ask_for_content(&self.board, from, &list.tasks, cx) || is_lost;
-            list.next_question = waits.then(|| now + cx.config.retry);
+            list.next_question = waits.then(|| Repeat::at(now + cx.config.retry));
         }
-        self.agenda.think_by(list.next_question.unwrap_or(Time::NEVER));
+        self.agenda
+            .think_by(list.next_question.map_or(Time::NEVER, Repeat::next));
     }
 
     /// Answers a neighbour without a shortlist: it hears no leader, or runs an earlier build. The answer tells it that

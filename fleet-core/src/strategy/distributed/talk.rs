@@ -42,6 +42,10 @@ fn missing(news: &BundleNews, known: &Bundle) -> Option<(RobotId, u32, u32)> {
     }
 }
 
+fn send_compare(to: NodeId, compare: Compare, cx: &mut Context<'_>) {
+    cx.out.send(to, Class::Control, Message::Compare(compare));
+}
+
 impl Distributed {
     pub(super) fn sign(&mut self, from: NodeId, mut sign: Sign, cx: &mut Context<'_>) {
         let (now, limit) = (cx.now.time, cx.config.limits.robots);
@@ -66,19 +70,14 @@ impl Distributed {
             theirs.0 = here.0;
         }
         let differs = self.neighbours.differs(from, theirs, here, now, patience);
-        if now >= self.next_question && (differs.0 || differs.1) {
-            self.next_question = now + cx.config.retry;
+        if (differs.0 || differs.1) && self.next_question.is_due(now, cx.config.retry) {
             self.ask(from, differs, cx);
         }
         let incomplete = self
             .board
             .actions_to_ask_for(cx.config.is_witness(from), now, cx.config);
         if !incomplete.is_empty() {
-            cx.out.send(
-                from,
-                Class::Control,
-                Message::Compare(Compare::Content(incomplete)),
-            );
+            send_compare(from, Compare::Content(incomplete), cx);
         }
     }
 
@@ -87,12 +86,11 @@ impl Distributed {
         if bundles {
             let known = self.consensus.bundles();
             let known = known.map(|(robot, bundle)| version(robot, bundle));
-            let compare = Compare::Bundles(known.collect());
-            cx.out.send(neighbour, Class::Control, Message::Compare(compare));
+            send_compare(neighbour, Compare::Bundles(known.collect()), cx);
         }
         if tasks {
             let compare = Compare::Tasks(alloc::vec![(Scope::ALL, self.board.sum(Scope::ALL))]);
-            cx.out.send(neighbour, Class::Control, Message::Compare(compare));
+            send_compare(neighbour, compare, cx);
         }
     }
 
@@ -130,8 +128,7 @@ impl Distributed {
             }
         }
         if !missed.is_empty() {
-            let compare = Message::Compare(Compare::Missed(missed));
-            cx.out.send(from, Class::Control, compare);
+            send_compare(from, Compare::Missed(missed), cx);
         }
         if changed {
             self.agenda.stir(cx);
@@ -206,8 +203,7 @@ impl Distributed {
         }
         let nameless = self.board.nameless(tasks.iter().map(|posting| posting.task));
         if !nameless.is_empty() {
-            let compare = Message::Compare(Compare::Content(nameless));
-            cx.out.send(from, Class::Control, compare);
+            send_compare(from, Compare::Content(nameless), cx);
         }
         if let Some(scope) = scope.filter(|scope| scope.is_valid()) {
             let named: SortedSet<TaskId> = tasks.iter().map(|posting| posting.task).collect();
@@ -231,8 +227,7 @@ impl Distributed {
             self.send_tasks(from, &tasks, Some(scope), cx);
         }
         if !differences.closer.is_empty() {
-            let compare = Message::Compare(Compare::Tasks(differences.closer));
-            cx.out.send(from, Class::Control, compare);
+            send_compare(from, Compare::Tasks(differences.closer), cx);
         }
     }
 

@@ -3,6 +3,7 @@
 use serde_json::Value;
 
 use crate::Wrong;
+use crate::answers::texts;
 
 /// Checks `value`. `schemas` has those that `schema` refers to.
 pub(super) fn check(value: &Value, schema: &Value, schemas: &Value) -> Result<(), Wrong> {
@@ -64,14 +65,8 @@ pub(super) fn check(value: &Value, schema: &Value, schemas: &Value) -> Result<()
                 }
                 check(value, &known[key], schemas).map_err(|wrong| below(key, wrong))?;
             }
-            let mut required = schema["required"]
-                .as_array()
-                .into_iter()
-                .flatten()
-                .filter_map(Value::as_str);
-            required
-                .find(|key| !object.contains_key(*key))
-                .map_or(Ok(()), |key| Err(Wrong::new(key, "is missing")))
+            let missing = texts(&schema["required"]).find(|key| !object.contains_key(*key));
+            missing.map_or(Ok(()), |key| Err(Wrong::new(key, "is missing")))
         }
         _ => Ok(()),
     }

@@ -48,17 +48,12 @@ impl Schemas {
 
     /// Returns all schemas by their names.
     pub(super) fn into_named(mut self) -> Map<String, Value> {
-        let requests = self
-            .requests
-            .take_definitions(true)
-            .into_iter()
-            .map(|(name, schema)| (name, tidy(schema, true)));
-        let answers = self
-            .answers
-            .take_definitions(true)
-            .into_iter()
-            .map(|(name, schema)| (name, tidy(schema, false)));
-        answers.chain(requests).collect()
+        let named = |generator: &mut SchemaGenerator, is_request| {
+            let all = generator.take_definitions(true).into_iter();
+            all.map(move |(name, schema)| (name, tidy(schema, is_request)))
+        };
+        let requests = named(&mut self.requests, true);
+        named(&mut self.answers, false).chain(requests).collect()
     }
 }
 

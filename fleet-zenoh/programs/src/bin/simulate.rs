@@ -1,6 +1,6 @@
 //! `simulate`, installed with the programs of a site.
 
-use fleet_examples::simulate;
+use fleet_simulator::simulate;
 
 // A large fleet makes many small allocations. This allocator serves them faster, and takes more memory.
 #[global_allocator]

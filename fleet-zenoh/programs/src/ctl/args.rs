@@ -306,19 +306,17 @@ impl FromStr for Region {
     type Err = &'static str;
 
     fn from_str(text: &str) -> Result<Self, Self::Err> {
-        let numbers: Option<Vec<f64>> = text
-            .split(',')
-            .map(|number| {
-                number
-                    .trim()
-                    .parse()
-                    .ok()
-                    .filter(|number: &f64| number.is_finite())
-            })
-            .collect();
-        let corners = numbers.and_then(|numbers| numbers.try_into().ok());
-        corners.map(Region).ok_or("give four numbers, as 0,0,10.5,20")
+        numbers(text)
+            .map(Region)
+            .ok_or("give four numbers, as 0,0,10.5,20")
     }
+}
+
+/// Reads `N` finite numbers with commas between them.
+pub(super) fn numbers<const N: usize>(text: &str) -> Option<[f64; N]> {
+    let number = |text: &str| text.trim().parse().ok().filter(|number: &f64| number.is_finite());
+    let numbers: Option<Vec<f64>> = text.split(',').map(number).collect();
+    numbers?.try_into().ok()
 }
 
 /// The arguments of `fleetctl drain`.

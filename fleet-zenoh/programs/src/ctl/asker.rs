@@ -14,8 +14,8 @@ use zenoh::{Session, Wait};
 
 use super::{CommandLine, Failure};
 use crate::ask::{self, AskError, Client};
-use crate::names;
 use crate::setup::Settings;
+use crate::{links, names};
 
 /// How long an answer is waited for, if people do not say how long the command may take.
 const ANSWER: Duration = Duration::from_secs(5);
@@ -193,14 +193,7 @@ impl Asker {
                 "not allowed: {name} is {role}, who may not {verb}: use the certificate of an operator"
             );
         }
-        let info = self.client.session.info();
-        let has_link = info
-            .peers_zid()
-            .wait()
-            .chain(info.routers_zid().wait())
-            .next()
-            .is_some();
-        if !has_link {
+        if !links::is_linked(&self.client.session) {
             return no_link(&self.link, within / 2, self.client.within);
         }
         let fleets = self.other_fleets(within);

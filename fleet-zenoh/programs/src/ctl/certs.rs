@@ -210,14 +210,12 @@ pub(super) fn run(certs: &Certs, args: &CommandLine) -> Result<(), Failure> {
 }
 
 fn publish(signed: String, args: &CommandLine) -> Result<(), Failure> {
-    let answer = Asker::open(args)?.ask(&Configure::Access(signed))?;
-    show::answer(&answer, args.json, |_| {
+    show::ask(&Asker::open(args)?, &Configure::Access(signed), args.json, |_| {
         outln!("stored: orchestrators and robots ignore revoked holders from now on");
         outln!(
             "new certificates work over HTTP. Restart programs to admit them over Zenoh, and to stop revoked holders from listening"
         );
-    });
-    Ok(())
+    })
 }
 
 fn open(folder: &Path) -> Result<Authority, Failure> {

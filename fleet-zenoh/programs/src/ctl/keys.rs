@@ -1,12 +1,13 @@
 //! `fleetctl keys`: makes and rotates the keys for encryption at rest.
 
 use std::collections::BTreeMap;
-use std::fs::{self, File, OpenOptions};
-use std::io::{self, ErrorKind, Read, Write};
+use std::fs::{self, File};
+use std::io::{self, ErrorKind, Read};
 use std::path::{Path, PathBuf};
 
 use clap::Subcommand;
 use fleet_encryption::{HEADER, KeyId, key_of};
+use fleet_files::durable;
 use serde::Serialize;
 
 use super::{Failure, show};
@@ -53,10 +54,7 @@ pub(super) fn run(command: &Keys, common: &Common, json: bool) -> Result<(), Fai
         Keys::Rotate { file } => {
             let (keys, old) = keys::read_file(file)?;
             if keys.current_id().is_none() {
-                return Err(Failure::Input(format!(
-                    "{}: remove the word `plain` first",
-                    file.display()
-                )));
+                return Err(failure(file, "remove the word `plain` first"));
             }
             (file, replace(file, &format!("{}\n{old}", key()?)))
         }
@@ -83,13 +81,8 @@ fn failure(path: &Path, why: impl std::fmt::Display) -> Failure {
 }
 
 fn create(path: &Path, text: &str) -> io::Result<()> {
-    let mut options = OpenOptions::new();
-    #[cfg(unix)]
-    std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
-    let mut file = options.write(true).create_new(true).open(path)?;
-    file.write_all(text.as_bytes())?;
-    file.sync_all()?;
-    sync_folder(path)
+    durable::create_secret(path, text)?;
+    durable::sync_beside(path)
 }
 
 /// Replaces the file in one step, so that no crash loses the old keys.
@@ -108,14 +101,7 @@ fn replace(path: &Path, text: &str) -> io::Result<()> {
     }
     fs::set_permissions(&new, old.permissions())?;
     fs::rename(&new, &path)?;
-    sync_folder(&path)
-}
-
-fn sync_folder(file: &Path) -> io::Result<()> {
-    match file.canonicalize()?.parent() {
-        Some(folder) if cfg!(unix) => File::open(folder)?.sync_all(),
-        _ => Ok(()),
-    }
+    durable::sync_beside(&path)
 }
 
 fn list(settings: &Settings, json: bool) -> Result<(), Failure> {

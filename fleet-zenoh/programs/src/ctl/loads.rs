@@ -84,10 +84,8 @@ pub(super) fn unload(asker: &Asker, args: &UnloadArgs, json: bool) -> Result<(),
         None => order.site = Some(Label::Name(args.to.clone())),
     }
     (order.level, order.action) = (args.level.clone().map(Label::Name), args.action.clone());
-    let answer = asker.ask(&order)?;
-    show::answer(&answer, json, |answer| {
+    show::ask(asker, &order, json, |answer| {
         let of = answer.load.task.as_deref().unwrap_or("finished tasks");
         outln!("the task {} takes the load of {of} to {}", answer.task, args.to);
-    });
-    Ok(())
+    })
 }

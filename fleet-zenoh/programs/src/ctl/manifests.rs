@@ -3,7 +3,6 @@
 use std::fs;
 use std::path::{Component, Path, PathBuf};
 
-use clap::ValueEnum;
 use serde::Serialize;
 
 use super::{Failure, show};
@@ -65,12 +64,9 @@ pub(super) fn run(args: &Manifests, common: &Common, json: bool) -> Result<(), F
 /// Names the services in `files` that the placement takes from a machine. Even one more robot can cause that.
 fn moved(before: &PlacedSite, site: &PlacedSite, files: &Files) -> Vec<String> {
     let machines = |site: &PlacedSite, name: &str| -> Vec<String> {
-        let all = site
-            .placement
-            .decisions
-            .iter()
-            .map(|decision| &decision.assignment);
-        let shared = all.filter(|one| one.component == name && one.robot.is_none());
+        let shared = site
+            .planned()
+            .filter(|one| one.component == name && one.robot.is_none());
         shared.filter_map(|one| one.machine.clone()).collect()
     };
     let written = site
@@ -89,18 +85,10 @@ fn moved(before: &PlacedSite, site: &PlacedSite, files: &Files) -> Vec<String> {
 }
 
 fn overrides(common: &Common) -> toml::Table {
-    fn name(choice: Option<impl ValueEnum>) -> Option<String> {
-        Some(choice?.to_possible_value()?.get_name().to_owned())
-    }
-    let flags = [
-        ("fleet", common.fleet.clone()),
-        ("zone", common.zone.clone()),
-        ("strategy", name(common.strategy)),
-        ("algorithm", name(common.algorithm)),
-        ("priority", name(common.priority)),
-    ];
+    let flags = [("fleet", common.fleet.clone()), ("zone", common.zone.clone())];
     flags
         .into_iter()
+        .chain(common.choices())
         .filter_map(|(key, value)| Some((key.to_owned(), value?.into())))
         .collect()
 }

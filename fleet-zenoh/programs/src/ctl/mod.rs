@@ -138,7 +138,7 @@ fn obey(args: &CommandLine) -> Result<(), Failure> {
         Command::Events(command) => events::run(command, common, json),
         Command::Found => founding::found(&asker()?, json),
         Command::Recover { from } => founding::recover(&asker()?, from, json),
-        Command::Explain { task } => explain(&asker()?, task, json),
+        Command::Explain { task } => show::ask(&asker()?, &Explain::new(task), json, show::explain),
         Command::Halt(halt) => pause::halt(&asker()?, halt, json),
         Command::Health(health) => health::run(&asker()?, health, json),
         Command::Keys(command) => keys::run(command, common, json),
@@ -187,39 +187,28 @@ fn cancel(asker: &Asker, tasks: &[String], json: bool) -> Result<(), Failure> {
 }
 
 fn charge(asker: &Asker, robots: &[String], json: bool) -> Result<(), Failure> {
-    show::answer(&asker.ask(&Charge::new(robots.to_vec()))?, json, |answer| {
-        answer
-            .robots
-            .iter()
-            .for_each(|robot| outln!("{robot} goes to charge"));
-    });
-    Ok(())
+    show::ask(asker, &Charge::new(robots.to_vec()), json, |answer| {
+        for robot in &answer.robots {
+            outln!("{robot} goes to charge");
+        }
+    })
 }
 
 fn confirm_pose(asker: &Asker, robots: &[String], all: bool, json: bool) -> Result<(), Failure> {
     let mut order = ConfirmPose::default();
     (order.robots, order.all) = (robots.to_vec(), all);
-    show::answer(&asker.ask(&order)?, json, |answer| {
+    show::ask(asker, &order, json, |answer| {
         for robot in &answer.robots {
             outln!("the pose of {robot} is confirmed");
         }
         if answer.robots.is_empty() {
             outln!("no robot reports a doubted pose");
         }
-    });
-    Ok(())
+    })
 }
 
 fn retire(asker: &Asker, robot: &str, json: bool) -> Result<(), Failure> {
-    show::answer(&asker.ask(&Retire::new(robot))?, json, |answer| {
+    show::ask(asker, &Retire::new(robot), json, |answer| {
         outln!("{} is retired until it reports again", answer.robot);
-    });
-    Ok(())
-}
-
-fn explain(asker: &Asker, task: &str, json: bool) -> Result<(), Failure> {
-    show::answer(&asker.ask(&Explain::new(task))?, json, |answer| {
-        show::explain(answer)
-    });
-    Ok(())
+    })
 }

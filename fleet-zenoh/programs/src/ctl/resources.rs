@@ -56,30 +56,24 @@ pub(super) fn run(asker: &Asker, resources: &Resources, json: bool) -> Result<()
         Some(Command::Hold { target, seconds }) => (target, *seconds),
         Some(Command::Release(target)) => (target, 0),
         Some(Command::Free { resource, robot }) => {
-            let answer = asker.ask(&Free::new(robot, resource.as_deref()))?;
-            show::answer(&answer, json, |answer| {
+            return show::ask(asker, &Free::new(robot, resource.as_deref()), json, |answer| {
                 outln!("{robot} does not hold {} any more", answer.resources.join(", "))
             });
-            return Ok(());
         }
         None => {
             show::answer(asker.status()?.resources.as_slice(), json, list);
             return Ok(());
         }
     };
-    show::answer(
-        &asker.ask(&Hold::new(resource, robot, seconds))?,
-        json,
-        |answer| match seconds {
-            0 => outln!("{robot} does not hold {resource} any more"),
-            _ => outln!(
-                "{robot} holds {resource} for {seconds} s: slot {}, epoch {}",
-                plain(&answer.slot),
-                plain(&answer.epoch)
-            ),
-        },
-    );
-    Ok(())
+    let order = Hold::new(resource, robot, seconds);
+    show::ask(asker, &order, json, |answer| match seconds {
+        0 => outln!("{robot} does not hold {resource} any more"),
+        _ => outln!(
+            "{robot} holds {resource} for {seconds} s: slot {}, epoch {}",
+            plain(&answer.slot),
+            plain(&answer.epoch)
+        ),
+    })
 }
 
 fn list(resources: &[ResourceUse]) {

@@ -90,9 +90,8 @@ pub(super) fn run(rollout: &Rollout, args: &CommandLine) -> Result<(), Failure> 
         }
         Rollout::Abort { force } => Command::Abort { force: *force },
     };
-    let answer = Asker::open(args)?.ask(&Update::new(node::process(), command))?;
-    show::answer(&answer, args.json, |answer| outln!("{}", headline(answer)));
-    Ok(())
+    let (asker, order) = (Asker::open(args)?, Update::new(node::process(), command));
+    show::ask(&asker, &order, args.json, |answer| outln!("{}", headline(answer)))
 }
 
 /// What a command that asks nobody has made.
@@ -152,22 +151,14 @@ fn status(asker: &Asker, wait: bool, json: bool) -> Result<(), Failure> {
         outln!("{}", headline(answer));
         let columns = ["robot", "version", "group", "step", "outcome", "waits", "error"];
         let row = |robot: &RobotRollout| {
-            let [version, step, outcome, waits, error] = [
-                &robot.version,
-                &robot.step,
-                &robot.outcome,
-                &robot.waits,
-                &robot.error,
-            ]
-            .map(show::plain);
             let cells = [
                 robot.robot.clone(),
-                version,
+                show::plain(&robot.version),
                 show::plain(&robot.group),
-                step,
-                outcome,
-                waits,
-                error,
+                show::plain(&robot.step),
+                show::plain(&robot.outcome),
+                show::plain(&robot.waits),
+                show::plain(&robot.error),
             ];
             cells.map(|cell| cell.replace(char::is_control, " ")).to_vec()
         };

@@ -2,12 +2,13 @@
 
 use comfy_table::{Table, TableStyle};
 use fleet_site::protocol::{
-    Bid, Declined, Explanation, Label, Link, OwnTerm, Received, RefusedTask, RobotState, RobotStatus, Status,
-    Stop, StrandedLoad, Task, TaskState, to_json,
+    Bid, Declined, Explanation, Label, Link, OwnTerm, Question, Received, RefusedTask, RobotState,
+    RobotStatus, Status, Stop, StrandedLoad, Task, TaskState, to_json,
 };
 use serde::Serialize;
 use serde_json::Value;
 
+use super::asker::Asker;
 use super::{Failure, halts};
 use crate::names;
 use crate::out::{self, outln};
@@ -18,6 +19,17 @@ pub(super) fn answer<T: Serialize + ?Sized>(answer: &T, json: bool, table: impl 
         true => as_json(&answer),
         false => table(answer),
     }
+}
+
+/// Asks the fleet, and prints its answer: as JSON, or by `table`.
+pub(super) fn ask<Q: Question>(
+    asker: &Asker,
+    question: &Q,
+    json: bool,
+    table: impl FnOnce(&Q::Answer),
+) -> Result<(), Failure> {
+    answer(&asker.ask(question)?, json, |answer| table(answer));
+    Ok(())
 }
 
 pub(super) fn as_json(answer: &impl Serialize) {

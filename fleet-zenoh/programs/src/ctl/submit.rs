@@ -4,10 +4,11 @@ use std::io::{self, Read};
 use std::path::Path;
 
 use fleet_core::settings::FleetSettings;
-use fleet_core::{Alone, Assurance, OnLoss, Task, UtcTime};
+use fleet_core::{OnLoss, Task, UtcTime};
 use fleet_files::moment::Calendar;
 use fleet_files::recurrence::Timestamp;
 use fleet_site::protocol::{self, Submitted, TASKS};
+use serde::Serialize;
 use serde_json::Value;
 
 use super::args::{Command, CommandLine, Submit};
@@ -233,13 +234,7 @@ fn show(tasks: &[Task], places: &Written, calendar: &Calendar, json: bool) {
             ("robot", written.robot.clone().unwrap_or_default()),
             ("after", written.after.join(" ")),
             ("team", written.team.join(" ")),
-            (
-                "assurance",
-                when(
-                    written.assurance != Assurance::default(),
-                    show::plain(&written.assurance),
-                ),
-            ),
+            ("assurance", unless_default(&written.assurance)),
             // With a load, the site's default may be another.
             (
                 "on_loss",
@@ -248,10 +243,7 @@ fn show(tasks: &[Task], places: &Written, calendar: &Calendar, json: bool) {
                     show::plain(&written.on_loss),
                 ),
             ),
-            (
-                "alone",
-                when(written.alone != Alone::default(), show::plain(&written.alone)),
-            ),
+            ("alone", unless_default(&written.alone)),
             (
                 "interruptible",
                 written
@@ -279,6 +271,10 @@ fn when(is_shown: bool, cell: String) -> String {
     if is_shown { cell } else { String::new() }
 }
 
+fn unless_default<T: Default + PartialEq + Serialize>(value: &T) -> String {
+    when(*value != T::default(), show::plain(value))
+}
+
 fn bytes(path: &Path) -> io::Result<Vec<u8>> {
     let mut bytes = Vec::new();
     let source: Box<dyn Read> = match path == Path::new("-") {
@@ -294,21 +290,13 @@ fn bytes(path: &Path) -> io::Result<Vec<u8>> {
 /// Submits tasks, in as few questions as will do.
 fn submit(asker: &Asker, tasks: Vec<Task>, places: &Written, json: bool) -> Result<(), Failure> {
     let (mut sum, mut ended) = (Submitted::default(), Vec::new());
-    let mut result = Ok(());
-    for part in parts(&tasks, places) {
-        match asker.ask(&protocol::Submit::new(part)) {
-            Ok(answer) => {
-                let answer = answer.into_inner();
-                sum.accepted.extend(answer.accepted);
-                sum.refused.extend(answer.refused);
-                ended.extend(answer.ended.unwrap_or_default());
-            }
-            Err(error) => {
-                result = Err(error);
-                break;
-            }
-        }
-    }
+    let result = parts(&tasks, places).into_iter().try_for_each(|part| {
+        let answer = asker.ask(&protocol::Submit::new(part))?.into_inner();
+        sum.accepted.extend(answer.accepted);
+        sum.refused.extend(answer.refused);
+        ended.extend(answer.ended.unwrap_or_default());
+        Ok(())
+    });
     sum.ended = Some(ended);
     show::answer(&sum, json, |sum| {
         outln!("{} of {} tasks accepted", sum.accepted.len(), tasks.len());

@@ -4,6 +4,7 @@ use fleet_site::protocol::{ChangeFloor, ClosedRegion, FloorHolder, GetTraffic, L
 use fleet_zenoh::site::shared::traffic::refused;
 
 use super::Failure;
+use super::args::numbers;
 use super::asker::Asker;
 use super::show::{self, plain, printable};
 use crate::names;
@@ -58,20 +59,13 @@ enum Command {
 }
 
 fn corner(text: &str) -> Result<[f64; 2], &'static str> {
-    let number = |text: &str| text.trim().parse().ok().filter(|number: &f64| number.is_finite());
-    let corner = text
-        .split_once(',')
-        .and_then(|(x, y)| Some([number(x)?, number(y)?]));
-    corner.ok_or("give two numbers, as 1.5,-2")
+    numbers(text).ok_or("give two numbers, as 1.5,-2")
 }
 
 pub(super) fn run(asker: &Asker, traffic: &Traffic, json: bool) -> Result<(), Failure> {
     let mut order = ChangeFloor::default();
     let done = match &traffic.command {
-        None => {
-            show::answer(&asker.ask(&GetTraffic::default())?, json, |floor| print(floor));
-            return Ok(());
-        }
+        None => return show::ask(asker, &GetTraffic::default(), json, print),
         Some(Command::Start) => {
             order.start = true;
             "grants have started".to_owned()
@@ -95,14 +89,13 @@ pub(super) fn run(asker: &Asker, traffic: &Traffic, json: bool) -> Result<(), Fa
             format!("{name} is open")
         }
     };
-    show::answer(&asker.ask(&order)?, json, |floor| {
+    show::ask(asker, &order, json, |floor| {
         outln!("{done}");
         let closures = floor.closures.iter();
         closures
             .filter(|it| order.close.as_ref() == Some(&it.name))
             .for_each(name_robots);
-    });
-    Ok(())
+    })
 }
 
 fn name_robots(closure: &ClosedRegion) {

@@ -20,7 +20,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-use clap::{Parser, ValueEnum};
+use clap::Parser;
 use fleet_site::protocol::Status;
 use fleet_zenoh::{FleetId, Tls, ZenohSettings};
 
@@ -357,28 +357,12 @@ fn settings(
 ) -> Result<(String, Vec<String>), String> {
     let listening = if args.has_router() { 1 } else { ORCHESTRATORS };
     let endpoints = children::endpoints(if args.tls { "tls" } else { "tcp" }, listening)?;
-    let common = &args.common;
     let mut text = format!("fleet = {fleet:?}\nsize = {}\n", args.robots());
     if let Some(map) = floor.file(folder)? {
         text += &format!("map = {}\n", toml::Value::from(map.to_string_lossy().as_ref()));
     }
-    for (key, choice) in [
-        (
-            "strategy",
-            common.strategy.and_then(|choice| choice.to_possible_value()),
-        ),
-        (
-            "algorithm",
-            common.algorithm.and_then(|choice| choice.to_possible_value()),
-        ),
-        (
-            "priority",
-            common.priority.and_then(|choice| choice.to_possible_value()),
-        ),
-    ] {
-        if let Some(choice) = choice {
-            text += &format!("{key} = {:?}\n", choice.get_name());
-        }
+    for (key, choice) in args.common.choices() {
+        text.extend(choice.map(|choice| format!("{key} = {choice:?}\n")));
     }
     let orchestrators: Vec<String> = (0..ORCHESTRATORS).map(children::orchestrator).collect();
     let mode = if args.has_router() {

@@ -256,37 +256,23 @@ impl From<site::BodyKind> for BodyKind {
 }
 
 impl From<ReportsTable> for setup::ReportsTable {
-    fn from(
-        ReportsTable {
-            to,
-            rate,
-            keep,
-            every,
-        }: ReportsTable,
-    ) -> Self {
+    fn from(table: ReportsTable) -> Self {
         Self {
-            to,
-            rate,
-            keep,
-            every,
+            to: table.to,
+            rate: table.rate,
+            keep: table.keep,
+            every: table.every,
         }
     }
 }
 
 impl From<setup::ReportsTable> for ReportsTable {
-    fn from(
-        setup::ReportsTable {
-            to,
-            rate,
-            keep,
-            every,
-        }: setup::ReportsTable,
-    ) -> Self {
+    fn from(table: setup::ReportsTable) -> Self {
         Self {
-            to,
-            rate,
-            keep,
-            every,
+            to: table.to,
+            rate: table.rate,
+            keep: table.keep,
+            every: table.every,
         }
     }
 }

@@ -237,19 +237,12 @@ impl Settings {
             update: from.update,
             webhooks: Vec::new(),
             vda5050: Default::default(),
-            reports: from.reports.map(
-                |ReportSettings {
-                     to,
-                     rate,
-                     keep,
-                     every,
-                 }| setup::ReportSettings {
-                    to,
-                    rate,
-                    keep,
-                    every,
-                },
-            ),
+            reports: from.reports.map(|reports| setup::ReportSettings {
+                to: reports.to,
+                rate: reports.rate,
+                keep: reports.keep,
+                every: reports.every,
+            }),
         }
     }
 
@@ -287,19 +280,12 @@ impl Settings {
             metrics: from.metrics,
             ros2: from.ros2,
             update: from.update,
-            reports: from.reports.map(
-                |setup::ReportSettings {
-                     to,
-                     rate,
-                     keep,
-                     every,
-                 }| ReportSettings {
-                    to,
-                    rate,
-                    keep,
-                    every,
-                },
-            ),
+            reports: from.reports.map(|reports| ReportSettings {
+                to: reports.to,
+                rate: reports.rate,
+                keep: reports.keep,
+                every: reports.every,
+            }),
             resources: site.resources,
         }
     }

@@ -15,6 +15,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use fleet_encryption::{Encryptor, End, Keys, Kind, decrypt};
+use fleet_files::durable;
 
 use super::line::Row;
 use super::seen::Scope;
@@ -242,15 +243,13 @@ impl Archive {
     }
 
     fn write(&self, path: &Path, content: &[u8]) -> io::Result<()> {
-        let new = self.unfinished();
         let mut encryptor = Encryptor::new(&self.keys, Kind::Log).map_err(io::Error::other)?;
-        let mut file = File::create(&new)?;
-        for record in content.chunks(RECORD) {
-            file.write_all(&encryptor.encrypt(record))?;
-        }
-        file.sync_all()?;
-        fs::rename(new, path)?;
-        File::open(&self.folder)?.sync_all()
+        durable::write_and_rename(File::options(), &self.unfinished(), path, |file| {
+            content
+                .chunks(RECORD)
+                .try_for_each(|record| file.write_all(&encryptor.encrypt(record)))
+        })?;
+        durable::sync_beside(path)
     }
 }
 

@@ -1,7 +1,6 @@
 //! The settings as people write them: TOML files, and `KEY=VALUE` on the command line.
 
 use std::fs;
-use std::io::Read;
 use std::path::{Path, PathBuf};
 
 use fleet_core::RobotId;
@@ -74,11 +73,8 @@ fn files(path: &Path) -> std::io::Result<Vec<PathBuf>> {
 }
 
 fn read_file(path: &Path) -> Result<Tables, String> {
-    let mut bytes = Vec::new();
-    let read = fs::File::open(path).and_then(|file| file.take(FILE + 1).read_to_end(&mut bytes));
-    if read.map_err(|error| error.to_string())? as u64 > FILE {
-        return Err(format!("has more than {FILE} bytes"));
-    }
+    let bytes = crate::read_at_most(path, FILE).map_err(|error| error.to_string())?;
+    let bytes = bytes.ok_or_else(|| format!("has more than {FILE} bytes"))?;
     let text = fleet_files::text::decode(&bytes).map_err(|error| error.to_string())?;
     toml::from_str(&text.text).map_err(|error| error.to_string())
 }

@@ -34,13 +34,14 @@ impl Checks {
         act(&mut lock(&self.monitor), Time::ZERO + self.began.elapsed())
     }
 
+    /// What a failure of the check `name` brings about.
+    fn effect(&self, name: &str) -> Option<Effect> {
+        self.with(|monitor, _| Some(monitor.rule(name)?.on_error.effect))
+    }
+
     /// Whether a failure of the check `name` has this `effect`.
     pub(super) fn has_effect(&self, name: &str, effect: Effect) -> bool {
-        self.with(|monitor, _| {
-            monitor
-                .rule(name)
-                .is_some_and(|rule| rule.on_error.effect == effect)
-        })
+        self.effect(name) == Some(effect)
     }
 
     /// Whether no check reports an error or restricts the robot. A reading that the robot may work without does not count.
@@ -66,11 +67,7 @@ impl Checks {
         let is_needed = |name: &str| {
             [POSE, BATTERY_READING].contains(&name)
                 && !self.sources.contains_key(name)
-                && self.with(|monitor, _| {
-                    monitor
-                        .rule(name)
-                        .is_some_and(|rule| rule.on_error.effect != Effect::None)
-                })
+                && self.effect(name).is_some_and(|effect| effect != Effect::None)
         };
         let missing = readings
             .iter()

@@ -2,7 +2,6 @@
 
 use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
 use std::sync::{Mutex, MutexGuard, PoisonError};
-use std::thread;
 use std::time::{Duration, Instant};
 
 /// How long a program waits for its threads. A driver or a file system can block a thread for ever.
@@ -42,13 +41,10 @@ impl Threads {
         let ((stop, stopped), (ended, end)) = (channel(), channel());
         // A gateway has many robots, and its span names the one that a line is about.
         let span = tracing::Span::current();
-        let thread = thread::Builder::new()
-            .name(format!("health-{name}"))
-            .spawn(move || {
-                span.in_scope(|| work(&Stop(stopped)));
-                drop(ended);
-            });
-        thread.map_err(|error| format!("no thread could be started: {error}"))?;
+        crate::spawn(&format!("health-{name}"), move || {
+            span.in_scope(|| work(&Stop(stopped)));
+            drop(ended);
+        })?;
         self.stops.push(stop);
         self.ends.push(end);
         Ok(())

@@ -193,7 +193,7 @@ impl Container<'_> {
         // Containers share the GPUs that they see, so the count is a limit.
         let gpus = service
             .gpu
-            .map(|gpu| gpu.limit().unwrap_or(gpu.request()).ceil() as u64)
+            .map(|gpu| gpu.most().ceil() as u64)
             .filter(|count| *count > 0);
         reservations["devices"] =
             json!([gpus.map(|count| json!({ "driver": "nvidia", "count": count, "capabilities": ["gpu"] }))]);

@@ -143,22 +143,13 @@ fn mount(name: &str, path: &str, read_only: bool) -> Value {
 }
 
 fn environment(deployment: &Deployment<'_>, workload: &Workload, tls: bool) -> Vec<Value> {
-    let fleet = workload.service.program.map(|_| {
-        (
-            "FLEET_ID",
-            json!({ "configMapKeyRef": { "name": NAMES, "key": "FLEET_ID" } }),
-        )
-    });
+    let from_map = |map: &str, key| (key, json!({ "configMapKeyRef": { "name": map, "key": key } }));
+    let fleet = workload.service.program.map(|_| from_map(NAMES, "FLEET_ID"));
     let id = workload
         .id_variable()
         .map(|name| (name, json!({ "fieldRef": { "fieldPath": "metadata.name" } })));
     let size = deployment.size().filter(|_| workload.is(Program::Orchestrator));
-    let size = size.map(|_| {
-        (
-            "FLEET_SIZE",
-            json!({ "configMapKeyRef": { "name": SITE, "key": "FLEET_SIZE" } }),
-        )
-    });
+    let size = size.map(|_| from_map(SITE, "FLEET_SIZE"));
     let values = deployment.environment(workload, tls, |peer| format!("{}:{PORT}", peer.in_cluster()));
     let names = fleet
         .into_iter()

@@ -362,13 +362,6 @@ fn replicas_of(workloads: &[Workload], program: Program) -> Vec<String> {
     replicas.map(|(name, _)| name).collect()
 }
 
-fn planned(site: &PlacedSite) -> impl Iterator<Item = &Assignment> {
-    site.placement
-        .decisions
-        .iter()
-        .map(|decision| &decision.assignment)
-}
-
 fn moves(site: &PlacedSite) -> impl Iterator<Item = &Assignment> {
     site.placement
         .fallbacks
@@ -377,7 +370,7 @@ fn moves(site: &PlacedSite) -> impl Iterator<Item = &Assignment> {
 }
 
 fn services(site: &PlacedSite) -> Result<Vec<Workload>, Wrong> {
-    if let Some(stopped) = planned(site).find(|assignment| assignment.machine.is_none()) {
+    if let Some(stopped) = site.planned().find(|assignment| assignment.machine.is_none()) {
         return Err(Wrong::new(
             &stopped.component,
             "fits on no machine: `fleetctl place` says why",
@@ -387,7 +380,7 @@ fn services(site: &PlacedSite) -> Result<Vec<Workload>, Wrong> {
     for (name, service) in &site.file.services {
         let machine =
             |assignment: &Assignment| (assignment.component == *name).then(|| assignment.machine.clone())?;
-        let machines: Vec<String> = planned(site).filter_map(machine).collect();
+        let machines: Vec<String> = site.planned().filter_map(machine).collect();
         let mut spares: BTreeSet<String> = moves(site).filter_map(machine).collect();
         // The fallbacks vary with the number of robots, and another list would replace the pods. Any server will do.
         if service.program == Some(Program::Scheduler) && !spares.is_empty() {
@@ -429,14 +422,16 @@ fn offload_servers(site: &PlacedSite, options: &ManifestsTable) -> impl Iterator
     // Our own `offload serve` uses no GPU, and must not wait for a machine that offers one.
     let may_use_gpu = options.offload_image.is_some() || options.offload_command != ["offload", "serve"];
     let is_offloaded = |assignment: &&Assignment| assignment.robot.is_some();
-    let servers: BTreeSet<&str> = planned(site)
+    let servers: BTreeSet<&str> = site
+        .planned()
         .chain(moves(site))
         .filter(is_offloaded)
         .filter_map(Assignment::server)
         .collect();
     servers.into_iter().map(move |server| {
         let sum = |amount: fn(&Resources) -> f64| {
-            let here = planned(site)
+            let here = site
+                .planned()
                 .filter(is_offloaded)
                 .filter(|assignment| assignment.server() == Some(server));
             let sum: f64 = here
@@ -464,11 +459,7 @@ fn offload_servers(site: &PlacedSite, options: &ManifestsTable) -> impl Iterator
 
 /// Adds the defaults of the site, and the image, command, probes and volume of one of this package's programs.
 fn complete(service: &mut Service, options: &ManifestsTable) {
-    if service.runtime.is_none()
-        && service
-            .gpu
-            .is_some_and(|gpu| gpu.limit().unwrap_or(gpu.request()) > 0.0)
-    {
+    if service.runtime.is_none() && service.gpu.is_some_and(|gpu| gpu.most() > 0.0) {
         service.runtime.clone_from(&options.gpu_runtime);
     }
     service.user = match service.program {

@@ -168,21 +168,11 @@ impl Gauges {
     fn robots(&mut self, turn: &Turn<'_>, roster: &Roster<'_>, size: Option<usize>) {
         let states: Vec<&str> = roster.members().map(|member| robot_state(turn, member)).collect();
         let robots = self.by("robots", "Robots that this orchestrator knows", ["state"]);
-        for state in ROBOT_STATES {
-            robots(
-                [state],
-                states.iter().filter(|other| **other == state).count() as f64,
-            );
-        }
+        count(&ROBOT_STATES, &states, robots);
         let body = |member: &Member| Some(turn.node.body_condition(turn.now, member.robot().id())?.name());
         let found = Vec::from_iter(roster.members().filter_map(body));
         let bodies = self.by("bodies", "Robots whose body takes no commands", ["condition"]);
-        for condition in ["fallen", "pose in doubt", "in manual mode"] {
-            bodies(
-                [condition],
-                found.iter().filter(|other| **other == condition).count() as f64,
-            );
-        }
+        count(&["fallen", "pose in doubt", "in manual mode"], &found, bodies);
         let overrun = |member: &Member| match turn.node.condition(turn.now, member.robot().id())? {
             Condition::Overdue(overrun) => Some(overrun.by().as_secs_f64()),
             _ => None,
@@ -301,6 +291,13 @@ impl Gauges {
                     .for_each(|value| values([name, &check.name], value));
             }
         }
+    }
+}
+
+/// Sets a series for each of the `labels`, to how often it is among the `found`.
+fn count(labels: &[&str], found: &[&str], gauge: impl Fn([&str; 1], f64)) {
+    for label in labels {
+        gauge([label], found.iter().filter(|one| *one == label).count() as f64);
     }
 }
 

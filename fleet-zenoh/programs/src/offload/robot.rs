@@ -1,7 +1,6 @@
 //! `offload ask` and `offload send`.
 
 use std::fmt::Display;
-use std::io::Read;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread;
@@ -152,12 +151,8 @@ fn connect(settings: &Settings, component: &str, stop: &AtomicBool) -> Result<Cl
 }
 
 fn read(path: &Path) -> Result<Vec<u8>, String> {
-    let mut bytes = Vec::new();
-    let read = std::fs::File::open(path).and_then(|file| file.take(LARGEST + 1).read_to_end(&mut bytes));
-    match read.map_err(|error| about(path, error))? as u64 {
-        0..=LARGEST => Ok(bytes),
-        _ => Err(about(path, "has more than 64 MiB: split the file")),
-    }
+    let bytes = crate::read_at_most(path, LARGEST).map_err(|error| about(path, error))?;
+    bytes.ok_or_else(|| about(path, "has more than 64 MiB: split the file"))
 }
 
 fn about(path: &Path, error: impl Display) -> String {

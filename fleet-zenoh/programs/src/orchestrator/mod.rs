@@ -34,7 +34,7 @@ use crate::rounds::{self, Round, Rounds};
 use crate::setup::Settings;
 use crate::site::Site;
 use crate::traces::OrchestratorSpans;
-use crate::{alerts, holds, names, node, restore, retired, say, scheduler};
+use crate::{Wrong, alerts, holds, names, node, restore, retired, say, scheduler};
 pub use backup::{back_up, prepare_for_earlier_build, trust_copy};
 use lease::Lease;
 use network::Network;
@@ -60,18 +60,15 @@ pub fn serve(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
     let topics = Topics::of_orchestrator(settings, id)?;
     let (mut reading, map) = Reading::open(settings, &names::node(id))?;
     let map = map.as_ref();
+    let explain = |wrong: Wrong| reading.explain(wrong);
     // These check what people have written, so they come before the map adds its own chargers.
     map.map_or(Ok(()), |map| settings.check_places(map))
-        .map_err(|wrong| reading.explain(wrong))?;
-    let rules = settings
-        .traffic_rules(map)
-        .map_err(|wrong| reading.explain(wrong))?;
-    let mut settings = settings
-        .with_resources(map)
-        .map_err(|wrong| reading.explain(wrong))?;
+        .map_err(explain)?;
+    let rules = settings.traffic_rules(map).map_err(explain)?;
+    let mut settings = settings.with_resources(map).map_err(explain)?;
     let mut lease = Lease::choose(&mut settings, &names::node(id));
     let settings = &settings;
-    let rounds = Round::all(settings, map).map_err(|wrong| reading.explain(wrong))?;
+    let rounds = Round::all(settings, map).map_err(explain)?;
     for remark in rounds.iter().flat_map(Round::remarks) {
         tracing::warn!("{remark}");
     }
@@ -165,13 +162,12 @@ impl Orchestrator<'_> {
         let transport = self
             .network
             .transport(Seat::node(fleet.clone(), self.id), access.revoked.clone())?;
-        let opening = requests::opening(self.records.audit_writer.clone())
-            .with_site(self.site.clone())
-            .with_traffic(self.rules.clone())
-            .with_on_loss(self.settings.on_loss_with_load)
-            .with_disk(restored.journal.storage().watch())
-            .with_history(self.feeds.history.clone())
-            .with_health(self.monitoring.board());
+        let mut opening = requests::opening(self.records.audit_writer.clone()).with_site(self.site.clone());
+        opening.traffic = self.rules.clone();
+        opening.on_loss_with_load = self.settings.on_loss_with_load;
+        opening.disk = Some(restored.journal.storage().watch());
+        *opening.history = Some(self.feeds.history.clone());
+        opening.health = self.monitoring.board();
         let (logger, reader) = say::channel();
         let (plans, schedulers) = scheduler::client(session, fleet, map::hash(self.map));
         let joined = Arc::new(AtomicU32::new(0));

@@ -1,7 +1,6 @@
 //! Queries for the page between the programs of a fleet.
 
 use std::sync::mpsc;
-use std::thread;
 use std::time::Duration;
 
 use fleet_live::User;
@@ -96,8 +95,7 @@ impl Peers {
                 }
             }
         };
-        let thread = thread::Builder::new().name("page".to_owned()).spawn(work);
-        thread.map_err(|error| format!("no thread could be started: {error}"))?;
+        crate::spawn("page", work)?;
         queryable
             .callback(move |query| drop(inbox.try_send(query)))
             .wait()

@@ -7,7 +7,7 @@ pub(crate) mod source;
 
 use std::path::Path;
 
-use fleet_core::placement::{Placement, Site, solve};
+use fleet_core::placement::{Assignment, Placement, Site, solve};
 
 pub(crate) use file::SiteFile;
 pub(crate) use follow::Following;
@@ -37,6 +37,12 @@ impl PlacedSite {
     pub fn open(path: &Path) -> Result<Self, Wrong> {
         let table = source::read(path)?;
         PlacedSite::of(table).map_err(|wrong| Wrong::new(path.display().to_string(), wrong))
+    }
+
+    /// Where each component runs while nothing is lost.
+    pub(crate) fn planned(&self) -> impl Iterator<Item = &Assignment> {
+        let decisions = self.placement.decisions.iter();
+        decisions.map(|decision| &decision.assignment)
     }
 
     fn of(table: toml::Table) -> Result<Self, Wrong> {

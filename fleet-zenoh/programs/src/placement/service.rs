@@ -104,6 +104,11 @@ impl<T: Copy> Range<T> {
             Range::AtLeast(_) => None,
         }
     }
+
+    /// The limit, or the request if there is none.
+    pub(crate) fn most(self) -> T {
+        self.limit().unwrap_or(self.request())
+    }
 }
 
 /// An amount of memory or disk.
@@ -214,33 +219,19 @@ impl Service {
                 "remove this key: the fleet's programs run as the user of their image",
             ));
         }
-        self.runtime
-            .iter()
-            .try_for_each(|name| check_word("runtime", name))?;
-        self.volumes
-            .keys()
-            .try_for_each(|name| check_name("volumes", name))?;
-        self.volumes
-            .values()
-            .try_for_each(|volume| check_path("volumes", &volume.path))?;
-        self.devices
-            .iter()
-            .try_for_each(|path| check_path("devices", path))?;
-        self.environment
-            .keys()
-            .try_for_each(|name| check_word("environment", name))?;
-        self.sysctls
-            .keys()
-            .try_for_each(|name| check_word("sysctls", name))
+        let paths = self.volumes.values().map(|volume| &volume.path);
+        check_all("runtime", &self.runtime, check_word)?;
+        check_all("volumes", self.volumes.keys(), check_name)?;
+        check_all("volumes", paths, check_path)?;
+        check_all("devices", &self.devices, check_path)?;
+        check_all("environment", self.environment.keys(), check_word)?;
+        check_all("sysctls", self.sysctls.keys(), check_word)
     }
 }
 
 fn request<T: Copy>(field: &str, range: Option<Range<T>>, number: fn(T) -> f64) -> Result<f64, Wrong> {
     let Some(range) = range else { return Ok(0.0) };
-    let (request, limit) = (
-        number(range.request()),
-        number(range.limit().unwrap_or(range.request())),
-    );
+    let (request, limit) = (number(range.request()), number(range.most()));
     match 0.0 <= request && request <= limit && limit <= 1e6 {
         true => Ok(request),
         false => Err(Wrong::new(
@@ -253,6 +244,14 @@ fn request<T: Copy>(field: &str, range: Option<Range<T>>, number: fn(T) -> f64) 
 fn check(field: &str, text: &str, fits: bool, rule: &str) -> Result<(), Wrong> {
     fits.then_some(())
         .ok_or_else(|| Wrong::new(field, format_args!("{text:?} must {rule}")))
+}
+
+fn check_all<'a>(
+    field: &str,
+    texts: impl IntoIterator<Item = &'a String>,
+    check: fn(&str, &str) -> Result<(), Wrong>,
+) -> Result<(), Wrong> {
+    texts.into_iter().try_for_each(|text| check(field, text))
 }
 
 /// Such names are also names of files, hosts and Kubernetes objects.

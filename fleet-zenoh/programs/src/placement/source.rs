@@ -1,7 +1,6 @@
 //! Reads a site from files, or from the built-in patterns.
 
 use std::fmt::Display;
-use std::io::Read;
 use std::path::Path;
 
 use toml::{Table, Value};
@@ -72,11 +71,8 @@ fn built_in(files: &[(&str, &'static str)], name: &Path) -> Option<&'static str>
 }
 
 fn read_file(path: &Path) -> Result<Table, Wrong> {
-    let mut bytes = Vec::new();
-    let read = std::fs::File::open(path).and_then(|file| file.take(LARGEST + 1).read_to_end(&mut bytes));
-    if read.map_err(|error| wrong(path, error))? as u64 > LARGEST {
-        return Err(wrong(path, "has more than 1 MiB"));
-    }
+    let bytes = crate::read_at_most(path, LARGEST).map_err(|error| wrong(path, error))?;
+    let bytes = bytes.ok_or_else(|| wrong(path, "has more than 1 MiB"))?;
     let text = fleet_files::text::decode(&bytes).map_err(|error| wrong(path, error))?;
     parse(path, &text.text)
 }

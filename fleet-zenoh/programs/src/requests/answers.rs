@@ -12,10 +12,10 @@ use fleet_zenoh::Turn;
 use fleet_zenoh::site::shared::news;
 
 use super::audit::Outcome;
+use super::context::NOT_STORED;
 use super::mistakes::refused_tasks;
-use super::resources::{self, NOT_STORED};
 use super::translate::Given;
-use super::{change, charge, loads, pause, submit, traffic};
+use super::{change, charge, loads, pause, resources, submit, traffic};
 use crate::{Wrong, names};
 
 /// What the node has said of an order so far.

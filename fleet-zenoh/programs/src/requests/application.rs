@@ -24,13 +24,8 @@ pub(super) fn command(verb: Verb, json: &Value) -> Command {
 pub(super) fn act(context: &Context, verb: Verb, caller: &str, json: &Value) -> Result<Value, Refusal> {
     Ok(match verb {
         Verb::Hold => to_json(&resources::hold(context, caller, parse(json)?)?),
-        Verb::Retire => to_json(&retire::retire(context, caller, &parse(json)?, &context.health)?),
-        Verb::Acknowledge => to_json(&alerts::acknowledge(
-            context,
-            caller,
-            parse(json)?,
-            &context.health,
-        )?),
+        Verb::Retire => to_json(&retire::retire(context, caller, &parse(json)?)?),
+        Verb::Acknowledge => to_json(&alerts::acknowledge(context, caller, parse(json)?)?),
         Verb::Place => to_json(&settings::add_place(context, caller, &parse(json)?)?),
         _ => return Err(Wrong::new("", "this orchestrator does not know the verb: upgrade it").into()),
     })

@@ -114,11 +114,9 @@ impl Scribe {
                 .iter()
                 .for_each(|task| self.refused(&who, verb, Some(&task.id), &why(task)));
         };
-        let told = |robots: &[String], how: &str| {
-            robots
-                .iter()
-                .for_each(|robot| self.allowed_with(&who, verb, &format!("{robot}: {how}")));
-        };
+        let noted = |what: &str| self.allowed_with(&who, verb, what);
+        let told =
+            |robots: &[String], how: &str| robots.iter().for_each(|robot| noted(&format!("{robot}: {how}")));
         match outcome {
             Outcome::Submitted(answer) => {
                 allowed(&answer.accepted);
@@ -139,11 +137,7 @@ impl Scribe {
             Outcome::Charging(answer) => told(&answer.robots, "goes to charge"),
             Outcome::PoseConfirmed(answer) => told(&answer.robots, "is where its pose says"),
             Outcome::Founded(answer) => told(&answer.witnesses, "is a witness"),
-            Outcome::Freed(answer) => self.allowed_with(
-                &who,
-                verb,
-                &format!("{} of {}", answer.resources.join(", "), answer.robot),
-            ),
+            Outcome::Freed(answer) => noted(&format!("{} of {}", answer.resources.join(", "), answer.robot)),
             Outcome::Changed(answer) => {
                 let task = to_json(&answer.changed);
                 let values = ChangeTask::KEYS.map(|key| format!("{key} = {}", task[key]));
@@ -156,7 +150,7 @@ impl Scribe {
                     ""
                 };
                 for load in &answer.cleared {
-                    self.allowed_with(&who, verb, &format!("{load}{how}"));
+                    noted(&format!("{load}{how}"));
                 }
             }
             Outcome::Unloading(answer) => self.allowed(&who, verb, &answer.task, &answer.load.to_string()),
@@ -177,11 +171,7 @@ impl Scribe {
                         halt.locked.then_some("locked"),
                         halt.why.as_deref(),
                     ];
-                    self.allowed_with(
-                        &who,
-                        verb,
-                        &Vec::from_iter(parts.into_iter().flatten()).join(": "),
-                    );
+                    noted(&Vec::from_iter(parts.into_iter().flatten()).join(": "));
                 }
             }
         }

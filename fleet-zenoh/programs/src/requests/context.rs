@@ -2,9 +2,11 @@
 
 use std::time::{Duration, Instant};
 
+use fleet_core::store::WriteError;
 use fleet_core::{NodeId, RobotId, SubmitError, TaskId};
 use fleet_files::moment::{Calendar, TimeZone};
 use fleet_files::recurrence::Timestamp;
+use fleet_site::protocol::Verb;
 use fleet_site::traffic::SiteRules;
 use fleet_zenoh::site::shared::disk::{DiskTrouble, DiskWatch};
 use fleet_zenoh::{Answer, FleetId, Handle, Turn};
@@ -27,6 +29,11 @@ const PATIENCE: Duration = Duration::from_secs(4);
 /// Tasks of one order that the node takes without a break. A halt waits for no more than these.
 pub(super) const PART: usize = 64;
 
+pub(super) const NOT_STORED: &str =
+    "no majority of the orchestrators has stored the order yet, and it may still take effect";
+const CHANGE_NOT_STORED: &str =
+    "no majority of the orchestrators has stored the change yet, and it may still take effect";
+
 /// What a request server knows of its orchestrator.
 pub struct Identity {
     /// The name of the orchestrator's fleet.
@@ -41,6 +48,26 @@ pub struct Identity {
     pub neighbours: Neighbours,
     /// The site's time zone, for moments that are written without one.
     pub zone: TimeZone,
+}
+
+/// How far an order has come that edits a document. The caller asks again until it is done, so the server keeps no state.
+pub(super) enum Edit<T> {
+    Begun,
+    Storing,
+    /// The order waits for this reason, and not for a majority.
+    Delayed(String),
+    Done(T),
+}
+
+impl<T> Edit<T> {
+    /// What follows from the try to write the document. A node that cannot write now is asked again.
+    pub(super) fn after<V>(write: Result<V, WriteError>) -> Result<Self, WriteError> {
+        match write {
+            Ok(_) => Ok(Edit::Begun),
+            Err(WriteError::Busy | WriteError::NotAWitness) => Ok(Edit::Storing),
+            Err(error) => Err(error),
+        }
+    }
 }
 
 /// The orchestrator that a request server answers for.
@@ -103,6 +130,27 @@ impl Context {
         let asked: Vec<Answer<Vec<R>>> = items.chunks(PART).map(<[T]>::to_vec).map(ask).collect();
         let answers: Result<Vec<_>, _> = asked.into_iter().map(wait).collect();
         Ok(answers?.into_iter().flatten().collect())
+    }
+
+    /// Answers an order that is done, and refuses any other. The audit gets `what` has begun, or why it cannot.
+    pub(super) fn conclude<T>(
+        &self,
+        caller: &str,
+        verb: Verb,
+        what: &str,
+        edit: Result<Edit<T>, Wrong>,
+    ) -> Result<T, Refusal> {
+        let note = |outcome: Result<&str, &str>| self.audit_writer.changed(caller, verb, outcome);
+        match edit.inspect_err(|wrong| note(Err(&wrong.to_string())))? {
+            Edit::Done(answer) => return Ok(answer),
+            Edit::Delayed(why) => return Err(Refusal::for_now(why)),
+            Edit::Begun => note(Ok(what)),
+            Edit::Storing => {}
+        }
+        Err(Refusal::for_now(match verb {
+            Verb::Configure | Verb::Place => CHANGE_NOT_STORED,
+            _ => NOT_STORED,
+        }))
     }
 
     pub(super) fn is_observer(&self) -> Result<bool, Refusal> {

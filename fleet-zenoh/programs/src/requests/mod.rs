@@ -32,7 +32,7 @@ use std::panic::AssertUnwindSafe;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, SyncSender, TrySendError, sync_channel};
-use std::thread::{self, JoinHandle};
+use std::thread::JoinHandle;
 
 use fleet_core::{Event, UtcTime, Waiting};
 use fleet_maps::SiteMap;
@@ -48,7 +48,7 @@ use crate::ask::{self, QUESTION, Refusal};
 use crate::feed::Feed;
 use crate::health::Board;
 use crate::site::Site;
-use crate::{Wrong, node};
+use crate::{Wrong, node, spawn};
 use auctions::Auctions;
 pub use audit::Scribe;
 use audit::reply;
@@ -127,12 +127,18 @@ impl Inbox {
 /// A request server that has yet to open: what comes for it waits.
 pub struct Opening {
     inbox: Inbox,
-    health: Board,
+    /// With this, `status` answers with the health of the fleet.
+    pub(crate) health: Board,
+    /// Where the server notes who has given which order.
+    ///
     /// Users may count on an `Opening` being unwind safe. It only passes this on.
-    history: AssertUnwindSafe<Option<Feed>>,
-    disk: Option<DiskWatch>,
-    traffic: Option<SiteRules>,
-    on_loss_with_load: fleet_core::OnLoss,
+    pub(crate) history: AssertUnwindSafe<Option<Feed>>,
+    /// With this, the server names a disk that is slow or fails.
+    pub(crate) disk: Option<DiskWatch>,
+    /// With this, the server answers for traffic control, and refuses stops that no robot can serve.
+    pub(crate) traffic: Option<SiteRules>,
+    /// The `on_loss` of the tasks that have a load and name none.
+    pub(crate) on_loss_with_load: fleet_core::OnLoss,
     from: Receiver<Item>,
     halts: Receiver<Query>,
 }
@@ -193,40 +199,6 @@ impl Opening {
     pub(crate) fn with_site(mut self, site: Site) -> Self {
         self.inbox.site = site;
         self
-    }
-
-    /// Lets the server answer for traffic control, and refuse stops that no robot can serve.
-    pub(crate) fn with_traffic(self, traffic: Option<SiteRules>) -> Self {
-        Opening { traffic, ..self }
-    }
-
-    /// Gives this `on_loss` to the tasks that have a load and name none.
-    pub(crate) fn with_on_loss(self, on_loss_with_load: fleet_core::OnLoss) -> Self {
-        Opening {
-            on_loss_with_load,
-            ..self
-        }
-    }
-
-    /// Lets `status` answer with the health of the fleet.
-    pub(crate) fn with_health(self, health: Board) -> Self {
-        Opening { health, ..self }
-    }
-
-    /// Lets the server name a disk that is slow or fails.
-    pub(crate) fn with_disk(self, disk: DiskWatch) -> Self {
-        Opening {
-            disk: Some(disk),
-            ..self
-        }
-    }
-
-    /// Lets the server note in the history who has given which order.
-    pub(crate) fn with_history(self, history: Feed) -> Self {
-        Opening {
-            history: AssertUnwindSafe(Some(history)),
-            ..self
-        }
     }
 
     /// Returns the inbox through which the node's events reach the server.
@@ -291,11 +263,6 @@ impl Opening {
     }
 }
 
-fn spawn(name: &str, work: impl FnOnce() + Send + 'static) -> Result<JoinHandle<()>, String> {
-    let thread = thread::Builder::new().name(name.to_owned()).spawn(work);
-    thread.map_err(|error| format!("no thread could be started: {error}"))
-}
-
 impl RequestServer {
     /// Answers the questions that the server has taken, and closes it. Orders wait for a majority as long as usual.
     pub fn close(self) {
@@ -340,26 +307,18 @@ impl Worker {
         }
         let json = || read(query);
         match verb {
-            Verb::List => reply(
-                query,
-                &views::list(context, List::read(&json()?)?, &context.health)?,
-            ),
+            Verb::List => reply(query, &views::list(context, List::read(&json()?)?)?),
             Verb::Status => {
                 let question = Some(json()?)
                     .filter(Value::is_object)
                     .and_then(|json| parse(&json).ok());
-                let mut status = views::status(context, &question.unwrap_or_default(), &context.health)?;
+                let mut status = views::status(context, &question.unwrap_or_default())?;
                 status.news_dropped = self.lost.load(Ordering::Relaxed);
                 reply(query, &status);
             }
             Verb::Explain => reply(
                 query,
-                &views::explain(
-                    context,
-                    &Explain::read(&json()?)?,
-                    &self.auctions,
-                    &context.health,
-                )?,
+                &views::explain(context, &Explain::read(&json()?)?, &self.auctions)?,
             ),
             // Nothing would ever come of these here.
             Verb::Estimate | Verb::Update | Verb::Configure if context.is_observer()? => {

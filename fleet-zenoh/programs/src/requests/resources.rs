@@ -4,11 +4,11 @@ use std::time::Duration;
 
 use fleet_core::RobotId;
 use fleet_core::orders::{self, Command};
-use fleet_core::store::{Document, WriteError};
+use fleet_core::store::Document;
 use fleet_site::protocol::{Free, Held, Hold as Order, Verb};
 use fleet_zenoh::Turn;
 
-use super::context::Context;
+use super::context::{Context, Edit};
 use crate::ask::Refusal;
 use crate::holds::{DOCUMENT, Hold, List};
 use crate::{Wrong, names};
@@ -19,33 +19,15 @@ const LONGEST: u64 = 86_400;
 const SLACK: f64 = 3.0;
 /// A node asks for at most this many holds.
 const HOLDS: usize = 256;
-pub(super) const NOT_STORED: &str =
-    "no majority of the orchestrators has stored the order yet, and it may still take effect";
-
-/// How far an order has come. The caller asks again until it is done, so the server keeps no state.
-enum HoldState {
-    Begun,
-    Storing,
-    Queued,
-    Done(Held),
-}
+const QUEUED: &str = "the resource is in use: the request stays in the queue";
 
 pub(super) fn hold(context: &Context, caller: &str, order: Order) -> Result<Held, Refusal> {
     if order.seconds > LONGEST {
         return Err(Wrong::new("seconds", format_args!("must be at most {LONGEST}")).into());
     }
     let what = format!("{} for {}: {} s", order.resource, order.robot, order.seconds);
-    match context.ask(move |turn| apply(order, turn))?? {
-        HoldState::Done(answer) => return Ok(answer),
-        HoldState::Queued => {
-            return Err(Refusal::for_now(
-                "the resource is in use: the request stays in the queue",
-            ));
-        }
-        HoldState::Begun => context.audit_writer.changed(caller, Verb::Hold, Ok(&what)),
-        HoldState::Storing => {}
-    }
-    Err(Refusal::for_now(NOT_STORED))
+    let edit = context.ask(move |turn| apply(order, turn))??;
+    context.conclude(caller, Verb::Hold, &what, Ok(edit))
 }
 
 pub(super) fn free(order: Free) -> Result<Command, Wrong> {
@@ -66,15 +48,10 @@ pub(super) fn explain(refusal: &orders::Refusal, robot: RobotId, resource: Optio
     Some(Wrong::new("robot", why))
 }
 
-fn apply(order: Order, turn: &mut Turn<'_>) -> Result<HoldState, Refusal> {
+fn apply(order: Order, turn: &mut Turn<'_>) -> Result<Edit<Held>, Wrong> {
     let now = turn.utc().as_secs_f64();
-    let unreadable = || {
-        Wrong::new(
-            "",
-            "a later release has stored the holds: upgrade this orchestrator",
-        )
-    };
-    let mut list = List::of(turn.node, now).ok_or_else(unreadable)?;
+    let later = "a later release has stored the holds: upgrade this orchestrator";
+    let mut list = List::of(turn.node, now).ok_or_else(|| Wrong::new("", later))?;
     let end = now + order.seconds as f64;
     let hold = Hold {
         resource: order.resource.clone(),
@@ -85,8 +62,7 @@ fn apply(order: Order, turn: &mut Turn<'_>) -> Result<HoldState, Refusal> {
     let stored = stored.map(|index| list.holds.remove(index));
     if stored.is_none() {
         // The node does not ask for this hold, so a release only checks the names.
-        turn.hold_for(&order.robot, &order.resource, Duration::ZERO)
-            .map_err(Wrong::from)?;
+        turn.hold_for(&order.robot, &order.resource, Duration::ZERO)?;
     }
     let is_stored = match stored {
         Some(stored) => order.seconds > 0 && (end..=hold.until).contains(&stored.until),
@@ -99,36 +75,29 @@ fn apply(order: Order, turn: &mut Turn<'_>) -> Result<HoldState, Refusal> {
             list.holds.extend((order.seconds > 0).then_some(hold));
             store(&list, turn)
         }
-        (false, true) if order.seconds > 0 => Ok(HoldState::Queued),
-        (false, _) => Ok(HoldState::Storing),
+        (false, true) if order.seconds > 0 => Ok(Edit::Delayed(QUEUED.into())),
+        (false, _) => Ok(Edit::Storing),
     }
 }
 
 /// What has become of an order that the list has.
-fn outcome(order: Order, hold: &Hold, turn: &Turn<'_>) -> HoldState {
+fn outcome(order: Order, hold: &Hold, turn: &Turn<'_>) -> Edit<Held> {
     let mut requests = hold.requests(turn);
     // The request of a lost orchestrator only runs out.
     requests.retain(|user| turn.node.silent_witnesses().all(|silent| silent != user.node));
     match (order.seconds, requests.first().map(|user| user.slot)) {
-        (0, None) => HoldState::Done(Held::new(order, None)),
-        (0, Some(_)) => HoldState::Storing,
-        (_, Some(Some(grant))) => HoldState::Done(Held::new(order, Some(grant))),
-        _ => HoldState::Queued,
+        (0, None) => Edit::Done(Held::new(order, None)),
+        (0, Some(_)) => Edit::Storing,
+        (_, Some(Some(grant))) => Edit::Done(Held::new(order, Some(grant))),
+        _ => Edit::Delayed(QUEUED.into()),
     }
 }
 
-fn store(list: &List, turn: &mut Turn<'_>) -> Result<HoldState, Refusal> {
+fn store(list: &List, turn: &mut Turn<'_>) -> Result<Edit<Held>, Wrong> {
     if list.holds.len() > HOLDS {
-        return Err(Wrong::new(
-            "",
-            format_args!("the fleet has {HOLDS} holds already: release one"),
-        )
-        .into());
+        let message = format!("the fleet has {HOLDS} holds already: release one");
+        return Err(Wrong::new("", message));
     }
     let version = turn.node.document(DOCUMENT).map_or(0, Document::version);
-    match turn.write_document(DOCUMENT, version, list.encode()) {
-        Ok(_) => Ok(HoldState::Begun),
-        Err(WriteError::Busy | WriteError::NotAWitness) => Ok(HoldState::Storing),
-        Err(error) => Err(Wrong::new("", error).into()),
-    }
+    Edit::after(turn.write_document(DOCUMENT, version, list.encode())).map_err(|error| Wrong::new("", error))
 }

@@ -8,64 +8,40 @@ use fleet_site::protocol::{Retire, Retired, Verb};
 use fleet_site::retirement::{self, Retirements, Roster};
 use fleet_zenoh::Turn;
 
-use super::context::{Context, leads};
-use super::resources::NOT_STORED;
+use super::context::{Context, Edit, leads};
 use crate::ask::Refusal;
 use crate::health::Board;
 use crate::{Wrong, names};
 
-/// How far an order has come. The caller asks again until it is done, so the server keeps no state.
-enum RetireState {
-    /// The robot is silent, but a lease of it may still run.
-    NotLost,
-    Begun,
-    Storing,
-    Done,
-}
-
 /// Only the leader acts, so that one orchestrator answers and writes the audit.
-pub(super) fn retire(
-    context: &Context,
-    caller: &str,
-    order: &Retire,
-    health: &Board,
-) -> Result<Retired, Refusal> {
+pub(super) fn retire(context: &Context, caller: &str, order: &Retire) -> Result<Retired, Refusal> {
     let robot = RobotId::from_u128(names::id(&order.robot).map_err(|error| Wrong::new("robot", error))?);
-    let (name, health) = (names::robot(robot), health.clone());
-    match context.ask(move |turn| apply(robot, &health, turn))? {
-        Ok(RetireState::Done) => {
-            let mut answer = Retired::default();
-            answer.robot = name;
-            return Ok(answer);
-        }
-        Ok(RetireState::NotLost) => {
-            return Err(Refusal::for_now(format_args!(
-                "{name} has only just fallen silent, and may still move: give the order again in a few seconds"
-            )));
-        }
-        Ok(RetireState::Begun) => context.audit_writer.changed(caller, Verb::Retire, Ok(&name)),
-        Ok(RetireState::Storing) => {}
-        Err(why) => {
-            let wrong = Wrong::new("robot", why);
-            context
-                .audit_writer
-                .changed(caller, Verb::Retire, Err(&wrong.to_string()));
-            return Err(wrong.into());
-        }
-    }
-    Err(Refusal::for_now(NOT_STORED))
+    let (mut answer, health) = (Retired::default(), context.health.clone());
+    answer.robot = names::robot(robot);
+    let edit =
+        context.ask(move |turn| apply(robot, &health, turn).map_err(|why| Wrong::new("robot", why)))?;
+    context.conclude(caller, Verb::Retire, &answer.robot, edit)?;
+    Ok(answer)
 }
 
-fn apply(robot: RobotId, health: &Board, turn: &mut Turn<'_>) -> Result<RetireState, String> {
+/// The robot is silent, but a lease of it may still run.
+fn not_lost(robot: RobotId) -> Edit<()> {
+    Edit::Delayed(format!(
+        "{} has only just fallen silent, and may still move: give the order again in a few seconds",
+        names::robot(robot)
+    ))
+}
+
+fn apply(robot: RobotId, health: &Board, turn: &mut Turn<'_>) -> Result<Edit<()>, String> {
     if !leads(turn) {
-        return Ok(RetireState::Storing);
+        return Ok(Edit::Storing);
     }
     if Roster::of(turn.node, turn.now).is_retired(robot) {
         health.forget_retired(turn);
-        return Ok(RetireState::Done);
+        return Ok(Edit::Done(()));
     }
     if !is_lost(robot, turn)? {
-        return Ok(RetireState::NotLost);
+        return Ok(not_lost(robot));
     }
     check_work(robot, turn)?;
     let later = "a later release has stored the retired robots: upgrade this orchestrator";
@@ -73,12 +49,12 @@ fn apply(robot: RobotId, health: &Board, turn: &mut Turn<'_>) -> Result<RetireSt
     list.remove_returned(turn.node, turn.now);
     // The list comes first, so that nothing is freed without a line in the audit.
     let progress = match list.get(robot) {
-        Some(_) => RetireState::Storing,
+        Some(_) => Edit::Storing,
         None => {
             list.insert(robot, turn.utc());
             match list.store(turn) {
-                Ok(()) => RetireState::Begun,
-                Err(WriteError::Busy | WriteError::NotAWitness) => return Ok(RetireState::Storing),
+                Ok(()) => Edit::Begun,
+                Err(WriteError::Busy | WriteError::NotAWitness) => return Ok(Edit::Storing),
                 Err(error) => return Err(error.to_string()),
             }
         }
@@ -86,7 +62,7 @@ fn apply(robot: RobotId, health: &Board, turn: &mut Turn<'_>) -> Result<RetireSt
     // What is refused now still holds, so the order is not done and is tried again.
     let _ = turn.free_resources(robot, None);
     match (turn.order_floor(FloorOrder::Remove(robot)), progress) {
-        (Err(FloorError::MayMove), RetireState::Storing) => Ok(RetireState::NotLost),
+        (Err(FloorError::MayMove), Edit::Storing) => Ok(not_lost(robot)),
         (_, progress) => Ok(progress),
     }
 }

@@ -1,23 +1,19 @@
 //! Questions and orders about the settings of the fleet and its access list.
 
 use fleet_core::settings::{Change, FleetSettings, Key, Section, SettingsError};
-use fleet_core::store::{Document, MAX_VALUE, WriteError};
+use fleet_core::store::{Document, MAX_VALUE};
 use fleet_site::parts;
 use fleet_site::protocol::{AddPlace, Configure, SettingsState, Stored, Verb};
 use fleet_site::retirement::Roster;
 use fleet_zenoh::Turn;
 
-use super::context::{Context, leads};
+use super::context::{Context, Edit, leads};
 use super::site;
 use crate::ask::Refusal;
 use crate::{Wrong, access, names};
 
-/// How far an order has come. The caller asks again until it is stored, so the server keeps no state.
-enum ChangeState {
-    Begun,
-    Waiting,
-    Stored(u64),
-}
+/// How far a change has come, or why it is refused. When it is done, this has its version.
+type Progress = Result<Edit<u64>, String>;
 
 pub(super) fn state(context: &Context) -> Result<SettingsState, Refusal> {
     context.ask(|turn| {
@@ -45,7 +41,9 @@ pub(super) fn configure(context: &Context, caller: &str, order: Configure) -> Re
         }
         _ => return Err(Wrong::new("", "this orchestrator does not know the order: upgrade it").into()),
     };
-    answer(context, caller, Verb::Configure, &what, progress)
+    let edit = progress.map_err(|why| Wrong::new("", why));
+    let version = context.conclude(caller, Verb::Configure, &what, edit)?;
+    Ok(Stored::new(version))
 }
 
 pub(super) fn add_place(context: &Context, caller: &str, order: &AddPlace) -> Result<Stored, Refusal> {
@@ -57,12 +55,10 @@ pub(super) fn add_place(context: &Context, caller: &str, order: &AddPlace) -> Re
     let progress = match (settings.values().get(&key), settings.stage()) {
         (Some(there), _) if *there == item => {
             let revision = settings.last_change(&key);
-            Ok(ChangeState::Stored(
-                revision.map_or(settings.version(), |it| it.version),
-            ))
+            Ok(Edit::Done(revision.map_or(settings.version(), |it| it.version)))
         }
         // Another orchestrator may lack the latest version.
-        _ if !context.ask(|turn| leads(turn))? => Ok(ChangeState::Waiting),
+        _ if !context.ask(|turn| leads(turn))? => Ok(Edit::Storing),
         (Some(_), _) => Err(format!(
             "{key}: is somewhere else already: choose another name, or move it with fleetctl settings set"
         )),
@@ -75,13 +71,9 @@ pub(super) fn add_place(context: &Context, caller: &str, order: &AddPlace) -> Re
             store(context, &settings, change)?
         }
     };
-    answer(
-        context,
-        caller,
-        Verb::Place,
-        &format!("{name} at ({}, {})", order.x, order.y),
-        progress,
-    )
+    let what = format!("{name} at ({}, {})", order.x, order.y);
+    let edit = progress.map_err(|why| Wrong::new("", why));
+    Ok(Stored::new(context.conclude(caller, Verb::Place, &what, edit)?))
 }
 
 fn present(context: &Context) -> Result<FleetSettings, Refusal> {
@@ -89,13 +81,9 @@ fn present(context: &Context) -> Result<FleetSettings, Refusal> {
 }
 
 /// The site is checked on this thread, so that the node need not wait for it.
-fn store(
-    context: &Context,
-    settings: &FleetSettings,
-    mut change: Change,
-) -> Result<Result<ChangeState, String>, Refusal> {
+fn store(context: &Context, settings: &FleetSettings, mut change: Change) -> Result<Progress, Refusal> {
     if settings.version() < change.expected {
-        return Ok(Ok(ChangeState::Waiting));
+        return Ok(Ok(Edit::Storing));
     }
     if let Some(before) = settings.values_at(change.expected) {
         let remember = context.ask(|turn| turn.node.config().remember)?;
@@ -108,44 +96,23 @@ fn store(
     context.ask(move |turn| change_settings(turn, &change))
 }
 
-fn answer(
-    context: &Context,
-    caller: &str,
-    verb: Verb,
-    what: &str,
-    progress: Result<ChangeState, String>,
-) -> Result<Stored, Refusal> {
-    match progress {
-        Ok(ChangeState::Stored(version)) => return Ok(Stored::new(version)),
-        Ok(ChangeState::Waiting) => {}
-        Ok(ChangeState::Begun) => context.audit_writer.changed(caller, verb, Ok(what)),
-        Err(why) => {
-            context.audit_writer.changed(caller, verb, Err(&why));
-            return Err(Wrong::new("", why).into());
-        }
-    }
-    Err(Refusal::for_now(
-        "no majority of the orchestrators has stored the change yet, and it may still take effect",
-    ))
-}
-
-fn change_settings(turn: &mut Turn<'_>, change: &Change) -> Result<ChangeState, String> {
+fn change_settings(turn: &mut Turn<'_>, change: &Change) -> Progress {
     let settings = turn.node.fleet_settings();
     if let Some(version) = settings.version_made_by(change) {
-        return Ok(ChangeState::Stored(version));
+        return Ok(Edit::Done(version));
     }
     // All orchestrators get the order, and would outbid each other.
     if !turn.leads() {
-        return Ok(ChangeState::Waiting);
+        return Ok(Edit::Storing);
     }
     match turn.change_settings(change) {
-        Ok(_) => Ok(ChangeState::Begun),
-        Err(SettingsError::Store(error)) => not_begun(error),
+        Ok(_) => Ok(Edit::Begun),
+        Err(SettingsError::Store(error)) => Edit::after::<()>(Err(error)).map_err(|error| error.to_string()),
         Err(error) => Err(names::readable(&error.to_string())),
     }
 }
 
-fn publish(turn: &mut Turn<'_>, list: &access::AccessList, signed: String) -> Result<ChangeState, String> {
+fn publish(turn: &mut Turn<'_>, list: &access::AccessList, signed: String) -> Progress {
     let (new, present) = (
         list.verify(signed.as_bytes())?,
         turn.node.document(access::DOCUMENT),
@@ -159,20 +126,12 @@ fn publish(turn: &mut Turn<'_>, list: &access::AccessList, signed: String) -> Re
         ));
     }
     match present.and_then(|document| list.verify(document.value()).ok()) {
-        Some(old) if old == new => Ok(ChangeState::Stored(version)),
+        Some(old) if old == new => Ok(Edit::Done(version)),
         Some(old) if old.signed >= new.signed => {
             Err(format!("the fleet has a newer list, of {}", old.signed))
         }
-        _ if !turn.leads() => Ok(ChangeState::Waiting),
-        _ => turn
-            .write_document(access::DOCUMENT, version, signed.into_bytes())
-            .map_or_else(not_begun, |_| Ok(ChangeState::Begun)),
-    }
-}
-
-fn not_begun(error: WriteError) -> Result<ChangeState, String> {
-    match error {
-        WriteError::Busy | WriteError::NotAWitness => Ok(ChangeState::Waiting),
-        error => Err(error.to_string()),
+        _ if !turn.leads() => Ok(Edit::Storing),
+        _ => Edit::after(turn.write_document(access::DOCUMENT, version, signed.into_bytes()))
+            .map_err(|error| error.to_string()),
     }
 }

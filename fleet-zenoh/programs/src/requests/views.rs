@@ -15,11 +15,10 @@ use super::auctions::{Auction, Auctions};
 use super::checks;
 use super::context::{Context, leads, robot_ids, today};
 use crate::ask::Refusal;
-use crate::health::Board;
 use crate::{Wrong, links, names, restore, say};
 
 /// Tasks by id, a page at a time.
-pub(super) fn list(context: &Context, question: List, health: &Board) -> Result<TaskPage, Refusal> {
+pub(super) fn list(context: &Context, question: List) -> Result<TaskPage, Refusal> {
     let List {
         phases,
         after,
@@ -51,7 +50,7 @@ pub(super) fn list(context: &Context, question: List, health: &Board) -> Result<
     page.tasks = found
         .iter()
         .take(limit)
-        .map(|seen| described(context, seen, &page.stranded, health))
+        .map(|seen| described(context, seen, &page.stranded))
         .collect();
     (page.more, page.leads) = (found.len() > limit, leads);
     Ok(page)
@@ -67,7 +66,7 @@ fn moment(context: &Context, key: &str, moment: Option<Moment>) -> Result<Option
 }
 
 /// The fleet in one answer.
-pub(super) fn status(context: &Context, question: &GetStatus, health: &Board) -> Result<Status, Refusal> {
+pub(super) fn status(context: &Context, question: &GetStatus) -> Result<Status, Refusal> {
     let (map, size, lists_halts) = (context.site.map(), context.me.size, question.halts);
     let mut reports = context.me.neighbours.reports();
     let mut status = context.ask(move |turn| {
@@ -93,17 +92,17 @@ pub(super) fn status(context: &Context, question: &GetStatus, health: &Board) ->
     for robot in &mut status.robots {
         robot.link = status.links.remove(&robot.robot);
         if robot.state.word() == Condition::Unhealthy.name() {
-            checks::add_to_robot(&mut robot.state.waits, &robot.robot, health);
+            checks::add_to_robot(&mut robot.state.waits, &robot.robot, &context.health);
         }
-        checks::add_words(&mut robot.state.waits, &robot.robot, health);
+        checks::add_words(&mut robot.state.waits, &robot.robot, &context.health);
     }
-    status.disks = health.sick_disks();
+    status.disks = context.health.sick_disks();
     // Its own report can be a second old.
     if let Some(why) = context.disk_trouble().map(DiskTrouble::into_text) {
         status.disks.insert(status.orchestrator.clone(), why);
     }
     status.fleet = context.me.fleet.to_string();
-    status.health = question.health.then(|| health.answer(|_, _| true));
+    status.health = question.health.then(|| context.health.answer(|_, _| true));
     Ok(status)
 }
 
@@ -112,7 +111,6 @@ pub(super) fn explain(
     context: &Context,
     question: &Explain,
     auctions: &Auctions,
-    health: &Board,
 ) -> Result<Explanation, Refusal> {
     let task = names::task_id(&question.id).map_err(|error| Wrong::new("id", error))?;
     let (found, leads) = context.ask(move |turn| {
@@ -131,7 +129,7 @@ pub(super) fn explain(
         return Err(Wrong::new("id", message).into());
     };
     let mut answer = Explanation::default();
-    (answer.state, answer.leads) = (described(context, &found, &stranded(context)?, health), leads);
+    (answer.state, answer.leads) = (described(context, &found, &stranded(context)?), leads);
     if let Some(Auction {
         award,
         holdups,
@@ -175,18 +173,17 @@ fn described(
     context: &Context,
     (record, waits, suspects, results): &Seen,
     loads: &[StrandedLoad],
-    health: &Board,
 ) -> TaskState {
     let mut state = TaskState::of(record, waits.as_ref(), context.site.map().as_ref());
     let task = Some(names::task(record.task.id()));
     state.stranded = loads.iter().filter(|load| load.task == task).cloned().collect();
-    checks::add_to_task(&mut state.waits, suspects, health);
+    checks::add_to_task(&mut state.waits, suspects, &context.health);
     if let Some(robot) = state
         .robot
         .as_ref()
         .filter(|_| ["held", "running"].contains(&record.state.phase.name()))
     {
-        checks::add_words(&mut state.waits, robot, health);
+        checks::add_words(&mut state.waits, robot, &context.health);
     }
     state.results.clone_from(results);
     state

@@ -7,14 +7,13 @@ mod requests;
 
 use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, TryRecvError, channel};
 use std::sync::{Arc, Once};
-use std::thread;
 use std::time::Duration;
 
 use fleet_core::NodeId;
 use fleet_zenoh::ros2::{FleetReport, Ros2Fleet, Ros2Node, Ros2Settings};
 use fleet_zenoh::{FleetId, Handle, ZenohSettings};
 use tracing::{error, info, warn};
-use zenoh::{Session, Wait};
+use zenoh::Session;
 
 use crate::Wrong;
 use crate::health::State;
@@ -106,8 +105,7 @@ impl Topics {
             }
             drop(has_ended);
         };
-        let thread = thread::Builder::new().name("ros2".to_owned()).spawn(work);
-        thread.map_err(|error| format!("no thread could be started: {error}"))?;
+        crate::spawn("ros2", work)?;
         Ok(Publishing { end, ended })
     }
 
@@ -136,13 +134,7 @@ impl Topics {
         info!("ros2: publishes as the node /{}", self.ros.node);
         let mut was_linked = true;
         while end.recv_timeout(self.every) == Err(RecvTimeoutError::Timeout) {
-            let info = session.info();
-            let is_linked = info
-                .routers_zid()
-                .wait()
-                .chain(info.peers_zid().wait())
-                .next()
-                .is_some();
+            let is_linked = crate::links::is_linked(&session);
             match (std::mem::replace(&mut was_linked, is_linked), is_linked) {
                 (true, false) => warn!("ros2: the link to the router is lost"),
                 (false, true) => info!("ros2: the router is back"),

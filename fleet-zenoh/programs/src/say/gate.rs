@@ -8,9 +8,8 @@ use tracing::Level;
 use super::line::{Line, line};
 use crate::names;
 
-/// What is to be said of `event` at `node`.
-pub(super) fn about_gate(event: &Event, node: &Node) -> Option<Line> {
-    let me = names::node(node.id());
+/// What is to be said of `event` at `node`, which is called `me`.
+pub(super) fn about_gate(me: &str, event: &Event, node: &Node) -> Option<Line> {
     match event {
         Event::Joined { boot, heard } if heard.is_empty() && node.unanswered().next().is_some() => {
             let text = format!(
@@ -26,7 +25,7 @@ pub(super) fn about_gate(event: &Event, node: &Node) -> Option<Line> {
             let text = format!("{me} takes part in the fleet, start {boot}{answered}");
             line(Level::INFO, "times that it joined", text)
         }
-        Event::KeptOut(outside) => line(Level::ERROR, "times that it was kept out", kept_out(&me, outside)),
+        Event::KeptOut(outside) => line(Level::ERROR, "times that it was kept out", kept_out(me, outside)),
         Event::Adopted { from, differences } => {
             let text = format!(
                 "{me} takes the settings of its fleet from {}: {}",

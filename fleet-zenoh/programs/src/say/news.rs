@@ -78,19 +78,6 @@ impl Teller {
     pub fn tell(&mut self, event: &Event, turn: &Turn<'_>) {
         let me = names::node(turn.node.id());
         let line = match event {
-            Event::Leader(_)
-            | Event::WitnessSilent(_)
-            | Event::WitnessHeard(_)
-            | Event::Majority(_)
-            | Event::Mode { .. }
-            | Event::Strategy(_)
-            | Event::CalendarCorrected { .. }
-            | Event::CalendarUnset(_) => about_fleet(event, turn),
-            Event::Joined { .. }
-            | Event::KeptOut(_)
-            | Event::Adopted { .. }
-            | Event::Namesake { .. }
-            | Event::Recalled { .. } => about_gate(event, turn.node),
             Event::Halted => line(
                 Level::WARN,
                 "orders to stand still",
@@ -137,9 +124,10 @@ impl Teller {
                 line(level, "news of the witnesses", format!("{me}: {text}"))
             }),
             Event::RobotJoined(_) | Event::RobotLost(_) | Event::Drained(_) => self.about_robot(event, turn),
-            // All orchestrators hear of tasks: it is enough if one says so.
-            _ if turn.leads() => self.about_task(event),
-            _ => None,
+            _ => about_fleet(event, turn)
+                .or_else(|| about_gate(&me, event, turn.node))
+                // All orchestrators hear of tasks: it is enough if one says so.
+                .or_else(|| turn.leads().then(|| self.about_task(event))?),
         };
         if let Some(line) = line {
             let _ = self.to.try_send(line); // what finds no room is the least of the worries then
@@ -290,19 +278,14 @@ fn about_fleet(event: &Event, turn: &Turn<'_>) -> Option<Line> {
     let list =
         |nodes: &mut dyn Iterator<Item = NodeId>| nodes.map(names::node).collect::<Vec<_>>().join(", ");
     match event {
-        Event::Leader(Some(leader)) if *leader == turn.node.id() => {
-            line(Level::INFO, "changes of the leader", "this orchestrator leads")
+        Event::Leader(leader) => {
+            let (level, text) = match *leader {
+                Some(leader) if leader == turn.node.id() => (Level::INFO, "this orchestrator leads".into()),
+                Some(leader) => (Level::INFO, format!("{} leads", names::node(leader))),
+                None => (Level::WARN, "no orchestrator that leads is heard".into()),
+            };
+            line(level, "changes of the leader", text)
         }
-        Event::Leader(Some(leader)) => line(
-            Level::INFO,
-            "changes of the leader",
-            format!("{} leads", names::node(*leader)),
-        ),
-        Event::Leader(None) => line(
-            Level::WARN,
-            "changes of the leader",
-            "no orchestrator that leads is heard",
-        ),
         Event::WitnessSilent(node) if turn.node.unanswered().any(|silent| silent == *node) => {
             let text = format!(
                 "{} is silent, and has never answered: it is down, or the link to it is. Or, with certificates, the \
@@ -419,17 +402,11 @@ impl Reader {
     }
 
     fn count_tasks(&self) {
-        let Tasks {
-            accepted,
-            done,
-            failed,
-            cancelled,
-        } = &*self.tasks;
         let counts = [
-            ("accepted", accepted),
-            ("done", done),
-            ("failed", failed),
-            ("cancelled", cancelled),
+            ("accepted", &self.tasks.accepted),
+            ("done", &self.tasks.done),
+            ("failed", &self.tasks.failed),
+            ("cancelled", &self.tasks.cancelled),
         ];
         let counts = counts.map(|(what, count)| (what, count.swap(0, Ordering::Relaxed)));
         let counts = counts.iter().filter(|(_, count)| *count > 0);

@@ -1,7 +1,6 @@
 //! The orchestrator's side: finds a scheduler, sends it the node's requests, and falls back without one.
 
 use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
-use std::thread;
 use std::time::{Duration, Instant};
 
 use fleet_core::Event;
@@ -58,11 +57,7 @@ pub(crate) fn client(session: &Session, fleet: &FleetId, map: u64) -> (Requests,
 impl Client {
     /// Serves `node` on a thread that ends when the node does.
     pub(crate) fn start(self, node: Handle) -> Result<(), String> {
-        let thread = thread::Builder::new().name("schedulers".to_owned());
-        let started = thread.spawn(move || self.run(&node));
-        started
-            .map(drop)
-            .map_err(|error| format!("no thread could be started: {error}"))
+        crate::spawn("schedulers", move || self.run(&node)).map(drop)
     }
 
     fn run(mut self, node: &Handle) {

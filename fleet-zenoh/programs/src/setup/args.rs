@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use clap::{Arg, Args, Command};
+use clap::{Arg, Args, Command, ValueEnum};
 use fleet_site::settings::{Algorithm, Scheme, SettingsFile, Strategy, TlsTable};
 
 /// Flags that all programs take. A flag overrides the environment, which overrides the file.
@@ -86,6 +86,18 @@ impl Common {
     pub(crate) fn flags() -> Vec<Arg> {
         let command = Common::augment_args(Command::new("common"));
         command.get_arguments().cloned().collect()
+    }
+
+    /// The flags that choose how tasks are allocated: their keys in a settings file, and their values if they are given.
+    pub(crate) fn choices(&self) -> [(&'static str, Option<String>); 3] {
+        fn name(choice: Option<impl ValueEnum>) -> Option<String> {
+            Some(choice?.to_possible_value()?.get_name().to_owned())
+        }
+        [
+            ("strategy", name(self.strategy)),
+            ("algorithm", name(self.algorithm)),
+            ("priority", name(self.priority)),
+        ]
     }
 
     /// Overrides what the file says.

@@ -7,7 +7,7 @@ use fleet_site::events::Options;
 use serde::Deserialize;
 
 use super::Settings;
-use crate::{Wrong, keys};
+use crate::{Wrong, keys, must_be};
 
 /// A smaller limit is probably meant in another unit.
 const MIN_KEEP: u64 = 1 << 20;
@@ -99,10 +99,7 @@ impl Settings {
             ("events.keep_recordings", table.keep_recordings),
         ] {
             if let Some(bytes) = bytes.filter(|bytes| *bytes < MIN_KEEP) {
-                return Err(Wrong::new(
-                    field,
-                    format!("must be {MIN_KEEP} bytes or more, but is {bytes}"),
-                ));
+                return Err(must_be(field, format_args!("{MIN_KEEP} bytes or more"), bytes));
             }
         }
         let mut options = Options::new(self.data.join(format!("{name}.events")));

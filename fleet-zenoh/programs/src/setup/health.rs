@@ -12,7 +12,7 @@ use fleet_zenoh::site::shared::disk::SLOW;
 use serde::{Deserialize, Serialize};
 
 use super::{Settings, span};
-use crate::Wrong;
+use crate::{Wrong, must_be};
 
 /// Seconds for which readings must be better before a level falls.
 const RECOVER_AFTER: f64 = 3.0;
@@ -203,10 +203,7 @@ impl HealthTable {
     pub(crate) fn every(&self) -> Result<Duration, Wrong> {
         match self.every.unwrap_or(1.0) {
             every @ 0.5..=600.0 => Ok(Duration::from_secs_f64(every)),
-            every => Err(Wrong::new(
-                "health.every",
-                format_args!("must be from 0.5 to 600 seconds, but is {every}"),
-            )),
+            every => Err(must_be("health.every", "from 0.5 to 600 seconds", every)),
         }
     }
 

@@ -6,7 +6,7 @@ use fleet_zenoh::spool::{Keep, PART, Target};
 use serde::Deserialize;
 
 use super::span;
-use crate::Wrong;
+use crate::{Wrong, must_be};
 
 /// More often nothing is looked at.
 const SHORTEST: Duration = Duration::from_millis(100);
@@ -71,13 +71,12 @@ impl ReportsTable {
         let mut keep = Keep::default();
         keep.bytes = self.keep;
         if keep.bytes < 2 * PART as u64 {
-            let message = format!("must be {} bytes or more, but is {}", 2 * PART, self.keep);
-            return Err(Wrong::new("reports.keep", message));
+            let least = format!("{} bytes or more", 2 * PART);
+            return Err(must_be("reports.keep", least, self.keep));
         }
         let every = span("reports.every", self.every)?;
         if every < SHORTEST {
-            let message = format!("must be 0.1 seconds or more, but is {}", self.every);
-            return Err(Wrong::new("reports.every", message));
+            return Err(must_be("reports.every", "0.1 seconds or more", self.every));
         }
         Ok(ReportSettings {
             to,

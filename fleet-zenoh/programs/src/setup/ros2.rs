@@ -9,7 +9,7 @@ use fleet_zenoh::{Mode, ZenohSettings};
 use serde::Deserialize;
 
 use super::Settings;
-use crate::Wrong;
+use crate::{Wrong, must_be};
 
 /// Where the router of `rmw_zenoh` listens by default, and the bridge too.
 const ROUTER: &str = "tcp/127.0.0.1:7447";
@@ -174,10 +174,7 @@ impl Ros2Table {
     pub(crate) fn goal_tolerance(&self) -> Result<f64, Wrong> {
         match self.goal_tolerance.unwrap_or(0.5) {
             metres if metres > 0.0 => Ok(metres),
-            metres => Err(Wrong::new(
-                "ros2.goal_tolerance",
-                format_args!("must be more than 0 metres, but is {metres}"),
-            )),
+            metres => Err(must_be("ros2.goal_tolerance", "more than 0 metres", metres)),
         }
     }
 
@@ -196,12 +193,9 @@ fn bad_name(key: &str, name: &str, why: impl std::fmt::Display) -> Wrong {
 fn domain_of_shell() -> Result<u32, Wrong> {
     match env::var("ROS_DOMAIN_ID").unwrap_or_default().as_str() {
         "" => Ok(0),
-        text => text.parse().map_err(|_| {
-            Wrong::new(
-                "ROS_DOMAIN_ID",
-                format_args!("must be a whole number, but is '{text}'"),
-            )
-        }),
+        text => text
+            .parse()
+            .map_err(|_| must_be("ROS_DOMAIN_ID", "a whole number", format_args!("'{text}'"))),
     }
 }
 
@@ -212,9 +206,6 @@ fn seconds(field: &str, seconds: f64) -> Result<Duration, Wrong> {
 fn within(field: &str, seconds: f64, least: f64) -> Result<Duration, Wrong> {
     match (least..=DAY).contains(&seconds) {
         true => Ok(Duration::from_secs_f64(seconds)),
-        false => Err(Wrong::new(
-            field,
-            format_args!("must be {least} to {DAY} seconds, but is {seconds}"),
-        )),
+        false => Err(must_be(field, format_args!("{least} to {DAY} seconds"), seconds)),
     }
 }

@@ -46,8 +46,7 @@ impl Service {
         info!("update: version {} runs", software.version);
         let ((jobs, queue), (done, results)) = (channel(), channel());
         let work = move || queue.iter().try_for_each(|job| done.send(worker.run(&job)));
-        let thread = std::thread::Builder::new().name("update".into()).spawn(work);
-        thread.map_err(|error| format!("no thread could be started: {error}"))?;
+        crate::spawn("update", work)?;
         Ok(Some(Service {
             software,
             jobs,

@@ -1,10 +1,11 @@
 //! SHA-256 hashes and Ed25519 signatures of artefacts.
 
 use std::fs::{self, File};
-use std::io::{Read, Write};
+use std::io::Read;
 use std::path::Path;
 
 use fleet_core::rollout::Artefact;
+use fleet_files::durable;
 use ring::digest::{Context, SHA256};
 use ring::rand::SystemRandom;
 use ring::signature::{ED25519, Ed25519KeyPair, KeyPair, UnparsedPublicKey};
@@ -29,13 +30,8 @@ struct Manifest {
 
 /// Reads a short text in any encoding.
 pub(crate) fn read_text(path: &Path) -> Result<String, String> {
-    let mut bytes = Vec::new();
-    File::open(path)
-        .and_then(|file| file.take(TEXT + 1).read_to_end(&mut bytes))
-        .map_err(at(path))?;
-    if bytes.len() as u64 > TEXT {
-        return Err(at(path)(format!("has more than {TEXT} bytes")));
-    }
+    let bytes = crate::read_at_most(path, TEXT).map_err(at(path))?;
+    let bytes = bytes.ok_or_else(|| at(path)(format!("has more than {TEXT} bytes")))?;
     Ok(fleet_files::text::decode(&bytes).map_err(at(path))?.text)
 }
 
@@ -44,17 +40,7 @@ pub(crate) fn generate(path: &Path) -> Result<String, String> {
     let key = Ed25519KeyPair::generate_pkcs8(&SystemRandom::new())
         .map_err(|_| "the system gives no random numbers")?;
     let text = pem::encode(&pem::Pem::new("PRIVATE KEY", key.as_ref()));
-    let mut options = File::options();
-    #[cfg(unix)]
-    std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
-    let mut file = options
-        .write(true)
-        .create_new(true)
-        .open(path)
-        .map_err(at(path))?;
-    file.write_all(text.as_bytes())
-        .and_then(|()| file.sync_all())
-        .map_err(at(path))?;
+    durable::create_secret(path, &text).map_err(|refused| at(path)(refused.source))?;
     public_key(path)
 }
 

@@ -318,6 +318,7 @@ fn the_robot_depends_on_no_web_server_telemetry_nvml_or_simulator() {
         "clap",
         "fleet-live",
         "fleet-examples",
+        "fleet-simulator",
         "fleet-deploy",
     ] {
         assert_eq!(line(name), None);

@@ -50,7 +50,8 @@ fn a_robot_that_falls_silent_is_a_warning_and_then_stale() {
     let task = TaskSpec::new(TaskId::from_u128(7), vec![Stop::at(Place::at(90.0, 0.0))]);
     let submitted = chief
         .node_mut()
-        .submit(Time::ZERO, Task::new(task).unwrap(), &mut Euclidean);
+        .turn(Time::ZERO, &mut Euclidean)
+        .submit(Task::new(task).unwrap());
     assert_eq!(submitted, Ok(()));
     let (tick, mut now) = (Duration::from_millis(100), Time::ZERO);
     while now < Time::from_secs(10) {

@@ -3,8 +3,9 @@
 use std::fs::{self, DirEntry};
 use std::io;
 
+use fleet_files::durable::NEW;
+
 use super::Spool;
-use super::files::NEW;
 use super::item::Item;
 
 impl Spool {

@@ -56,7 +56,7 @@ fn problems(health: &Health) -> (FleetEventKind, String) {
     (fault_if(health.level > Level::Warn), text)
 }
 
-const fn fault_if(is_fault: bool) -> FleetEventKind {
+pub(super) const fn fault_if(is_fault: bool) -> FleetEventKind {
     if is_fault {
         FleetEventKind::Fault
     } else {

@@ -9,6 +9,7 @@ use fleet_core::output::Awarded;
 use fleet_core::{Bid, Cost, Decline, Epoch, Event, NodeId, Phase, RobotId};
 use fleet_site::events::{Award, Line, LogEvent, Progress, RobotState};
 
+use super::conditions::fault_if;
 use super::roster::Roster;
 use super::timeline::Timeline;
 use crate::report::FleetEventKind;
@@ -55,12 +56,9 @@ impl<'a> Feed<'a> {
             }
             LogEvent::Messages { kinds } => self.messages(now, kinds),
             LogEvent::Note { text, fault } => {
-                let kind = if *fault {
-                    FleetEventKind::Fault
-                } else {
-                    FleetEventKind::Note
-                };
-                self.log.notes.push((now, Note::Text(kind, text.clone())));
+                self.log
+                    .notes
+                    .push((now, Note::Text(fault_if(*fault), text.clone())));
             }
             _ => {}
         }

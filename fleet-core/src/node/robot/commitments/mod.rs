@@ -24,7 +24,7 @@ use crate::planted::{self, Bug};
 use crate::quorum::Quorum;
 use crate::sorted::SortedSet;
 use crate::task::{Assurance, OnLoss, Task};
-use crate::time::Time;
+use crate::time::{Repeat, Time};
 
 /// A robot with this many commitments that wait takes no task that needs another one.
 const WAITING: usize = 8;
@@ -32,7 +32,7 @@ const WAITING: usize = 8;
 const OVER: usize = 4;
 const IN_DOUBT: &str = "it restarted during the work at a stop";
 
-#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub(super) struct Commitments {
     robot: RobotId,
     boot: u32,
@@ -42,7 +42,7 @@ pub(super) struct Commitments {
     stored_by: SortedSet<NodeId>,
     /// The witnesses of earlier builds, which keep no commitments.
     earlier: SortedSet<NodeId>,
-    next_send: Time,
+    next_send: Repeat,
 }
 
 /// A commitment, and what only this process knows of it.
@@ -67,7 +67,7 @@ struct Own {
     barrier: Epoch,
     /// Since when the witnesses say that another robot has the task.
     taken_since: Option<Time>,
-    next_claim: Time,
+    next_claim: Repeat,
 }
 
 /// What this process knows of the work that the commitment announces.
@@ -94,7 +94,7 @@ impl Own {
             is_untouched: false,
             has_given_up: false,
             taken_since: None,
-            next_claim: Time::ZERO,
+            next_claim: Repeat::default(),
         }
     }
 
@@ -133,15 +133,13 @@ impl Own {
 
 /// Starting, and how things stand.
 impl Commitments {
-    pub(super) const fn new(robot: RobotId, boot: u32) -> Self {
+    pub(super) fn new(robot: RobotId, boot: u32) -> Self {
         Commitments {
             robot,
             boot,
-            own: Vec::new(),
             ask: 1,
-            stored_by: SortedSet::new(),
-            earlier: SortedSet::new(),
-            next_send: Time::NEVER,
+            next_send: Repeat::at(Time::NEVER),
+            ..Commitments::default()
         }
     }
 
@@ -176,7 +174,7 @@ impl Commitments {
     }
 
     pub(super) const fn due(&self) -> Time {
-        self.next_send
+        self.next_send.next()
     }
 
     /// What the robot carries before its next stop. A load that it may carry takes its room too.
@@ -245,7 +243,7 @@ impl Commitments {
         self.ask = self.ask.checked_add(1).unwrap_or(1);
         self.stored_by.clear();
         if !self.own.is_empty() {
-            self.next_send = Time::ZERO;
+            self.next_send = Repeat::default();
         }
     }
 
@@ -383,7 +381,9 @@ impl Commitments {
         let mut untouched = Vec::new();
         while let Some(index) = self.own.iter().position(is_put_off) {
             let own = &self.own[index];
-            if let Some(task) = own.commitment.task().filter(|_| own.is_only_announced()) {
+            if let Some(task) = own.commitment.task()
+                && own.is_only_announced()
+            {
                 self.leave(task, News::Forfeited(Forfeit::Forgotten), None, here, cx);
                 untouched.push(task);
             } else {
@@ -457,7 +457,7 @@ impl Commitments {
     ) {
         let Some(index) = self.held(task) else { return };
         // The answers of the witnesses make the robot claim the task again.
-        self.next_send = self.next_send.min(cx.now.time + cx.config.retry);
+        self.next_send.bring_forward(cx.now.time + cx.config.retry);
         let own = &mut self.own[index];
         if !own.is_shared {
             self.own.remove(index);
@@ -564,11 +564,12 @@ impl Commitments {
         for index in 0..self.own.len() {
             let Own { commitment, task, .. } = &self.own[index];
             let is_ordinary = matches!(task, Some(task) if !Commitment::is_unloading(task));
-            let task = commitment
-                .task()
-                .filter(|_| commitment.has_load() && !is_ordinary);
-            let source = task.and_then(|task| self.unloaded_by(task));
-            if source.is_some_and(|source| self.own[source].commitment.is_cleared) {
+            if let Some(task) = commitment.task()
+                && commitment.has_load()
+                && !is_ordinary
+                && let Some(source) = self.unloaded_by(task)
+                && self.own[source].commitment.is_cleared
+            {
                 self.own[index].commitment.is_cleared = true;
                 self.save(index, cx);
             }
@@ -592,7 +593,7 @@ impl Commitments {
     ) -> Option<(Arc<Task>, u32, Epoch)> {
         self.own.iter().find_map(|own| {
             let (task, commitment) = (own.task.as_ref()?, &own.commitment);
-            let is_due = own.waits() && own.is_confirmed && own.may_go_on() && own.next_claim <= now;
+            let is_due = own.waits() && own.is_confirmed && own.may_go_on() && own.next_claim.has_come(now);
             let epoch = own
                 .barrier
                 .max(commitment.report.epoch)
@@ -606,7 +607,7 @@ impl Commitments {
         let is_it = |own: &&mut Own| own.commitment.task() == Some(task) && own.waits() && own.may_go_on();
         if let Some(own) = self.own.iter_mut().find(is_it) {
             (own.is_held, own.barrier) = (true, epoch);
-            own.next_claim = cx.now.time + cx.config.retry;
+            own.next_claim = Repeat::at(cx.now.time + cx.config.retry);
         }
     }
 

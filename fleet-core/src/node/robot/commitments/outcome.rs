@@ -21,7 +21,10 @@ impl Own {
         let is_forgotten =
             matches!(&self.commitment.report.left, Some(News::Failed(why)) if why == FORGOTTEN);
         let is_left = !self.is_held && self.is_confirmed && self.stage != Stage::NotBegun;
-        self.commitment.open_work().filter(|_| is_left && !is_forgotten)
+        if !is_left || is_forgotten {
+            return None;
+        }
+        self.commitment.open_work()
     }
 }
 
@@ -45,7 +48,7 @@ impl Commitments {
     ) -> Option<(Arc<Task>, Epoch)> {
         let index = self.own.iter().position(|own| own.unsettled() == Some(number))?;
         let own = &mut self.own[index];
-        let goes_on = Some(News::Forfeited(Forfeit::LeaseLost)).filter(|_| own.is_in_doubt());
+        let goes_on = own.is_in_doubt();
         let finished = match outcome {
             // Work that changes no load can be done again.
             Outcome::Unknown if own.commitment.is_certain() => return None,
@@ -61,15 +64,19 @@ impl Commitments {
             Outcome::Done | Outcome::NotDone => {
                 own.stage = Stage::NotBegun;
                 self.change(index, here, cx, |report| {
-                    let change = report.work.take().filter(|_| outcome == Outcome::Done);
-                    report.stops_done += u32::from(change.is_some());
-                    report.load = report.load + change.unwrap_or_default();
+                    if let Some(change) = report.work.take()
+                        && outcome == Outcome::Done
+                    {
+                        report.stops_done += 1;
+                        report.load = report.load + change;
+                    }
                 });
                 None
             }
         };
-        if finished.is_none() && goes_on.is_some() {
-            self.change(index, here, cx, |report| report.left = goes_on);
+        if finished.is_none() && goes_on {
+            let why = News::Forfeited(Forfeit::LeaseLost);
+            self.change(index, here, cx, |report| report.left = Some(why));
         }
         finished
     }

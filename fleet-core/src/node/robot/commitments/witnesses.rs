@@ -15,19 +15,19 @@ use crate::output::Event;
 use crate::quorum::Quorum;
 use crate::record::TaskRecord;
 use crate::task::{Assurance, Task};
-use crate::time::Time;
+use crate::time::{Repeat, Time};
 use crate::transport::{Class, Destination};
 
 impl Commitments {
     /// Sends what no majority has stored. While a commitment waits, the robot also asks what has become of it.
     pub(in crate::node::robot) fn send(&mut self, tasks: &Tasks, cx: &mut Context<'_>) {
-        if cx.now.time < self.next_send {
+        if !self.next_send.has_come(cx.now.time) {
             return;
         }
         let told = || self.own.iter().filter(|own| own.is_shared && !own.is_noted);
         let (is_stored, waits) = (self.is_stored(tasks.quorum()), told().any(Own::waits));
         if told().next().is_none() || (is_stored && !waits) {
-            self.next_send = Time::NEVER;
+            self.next_send = Repeat::at(Time::NEVER);
             return;
         }
         let lacking = told().filter(|own| own.waits() && own.task.is_none() && !own.commitment.is_released);
@@ -38,12 +38,11 @@ impl Commitments {
             lacks: lacking.filter_map(|own| own.commitment.task()).collect(),
         };
         let is_urgent = !is_stored && told().any(|own| own.is_held);
-        self.next_send = cx.now.time
-            + if is_urgent {
-                cx.config.retry
-            } else {
-                cx.config.heartbeat
-            };
+        let pause = match is_urgent {
+            true => cx.config.retry,
+            false => cx.config.heartbeat,
+        };
+        self.next_send = Repeat::at(cx.now.time + pause);
         for witness in tasks.quorum().all() {
             cx.out
                 .send_extension(Destination::Node(*witness), Class::Control, KIND, &message);

@@ -19,7 +19,7 @@ impl RobotRole {
     }
 
     pub(crate) const fn set_charge_patience(&mut self, patience: Option<Duration>) {
-        self.work.set_charge_patience(patience);
+        self.work.charging_mut().set_patience(patience);
     }
 
     pub(crate) fn charging_health(&self, config: &Config) -> Status {

@@ -8,8 +8,17 @@ use crate::ids::TaskId;
 use crate::message::progress::ProgressMessage;
 
 impl RobotRole {
-    /// Runs after each input, and learns whether the body `tries` to move. Returns what the witnesses should hear now.
-    pub(crate) fn watch_progress(&mut self, tries: bool, cx: &Context<'_>) -> Option<ProgressMessage> {
+    /// Runs after each input, and learns whether the body `tries` to move, and whether it `needs_person`, as after a fall.
+    /// Returns what the witnesses should hear now.
+    pub(crate) fn watch_progress(
+        &mut self,
+        tries: bool,
+        needs_person: bool,
+        cx: &Context<'_>,
+    ) -> Option<ProgressMessage> {
+        if needs_person || self.must_stand() {
+            self.work.excuse_work(cx.now);
+        }
         self.work
             .watch_drive(tries && !self.must_stand(), self.speed(), cx.now.time);
         let (beat, overrun) = ((self.boot(), self.last_ask()), self.work.overrun(cx.now.time));

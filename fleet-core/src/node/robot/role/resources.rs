@@ -62,12 +62,12 @@ impl RobotRole {
 
     /// Whether the chargers that the robot can reach have changed since it asked for one.
     pub(crate) fn must_choose_charger_again(&mut self) -> bool {
-        self.work.take_stale_charger_request()
+        self.work.charging_mut().take_stale_request()
     }
 
     /// Whether the body was called off its charger since the last call.
     pub(crate) const fn take_call_off(&mut self) -> bool {
-        self.work.take_call_off()
+        self.work.charging_mut().take_call_off()
     }
 
     /// Under traffic control: whether the robot stands at the end of its floor, short of any goal.
@@ -89,10 +89,10 @@ impl RobotRole {
 
     /// The robot waits for a charger until about `turn`, or has `held` one.
     pub(crate) fn expect_charger(&mut self, turn: Option<Time>, held: Option<Place>) {
-        self.work.plan_for_charger(turn, held);
+        self.work.charging_mut().keep_request(turn, held);
     }
 
     pub(crate) fn receive_bookings(&mut self, bookings: &Bookings, cx: &Context<'_>) {
-        self.work.plan_for_bookings(bookings, cx);
+        self.work.charging_mut().keep_bookings(bookings, cx);
     }
 }

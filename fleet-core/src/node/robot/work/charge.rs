@@ -2,7 +2,6 @@
 
 use alloc::string::String;
 use alloc::vec::Vec;
-use core::time::Duration;
 
 use super::super::service::Service;
 use super::Work;
@@ -10,8 +9,6 @@ use crate::context::Context;
 use crate::message::{Activity, Forfeit};
 use crate::orders::ChargeError;
 use crate::output::Event;
-use crate::place::Place;
-use crate::resource::Bookings;
 use crate::time::Time;
 
 impl Work {
@@ -32,10 +29,6 @@ impl Work {
         {
             self.motion.forget_refuge();
         }
-    }
-
-    pub(in super::super) const fn take_call_off(&mut self) -> bool {
-        self.charging.take_call_off()
     }
 
     /// Returns whether the robot has moved since the last look. `None` if no look is due.
@@ -87,10 +80,6 @@ impl Work {
         }
     }
 
-    pub(in super::super) const fn set_charge_patience(&mut self, patience: Option<Duration>) {
-        self.charging.set_patience(patience);
-    }
-
     /// A charge has ended early. If it came before the robot's tasks, it may be enough for them.
     fn go_on_if_charged(&mut self, cx: &mut Context<'_>) {
         if self.charging.comes_first() {
@@ -101,20 +90,8 @@ impl Work {
         }
     }
 
-    pub(in super::super) fn plan_for_bookings(&mut self, bookings: &Bookings, cx: &Context<'_>) {
-        self.charging.keep_bookings(bookings, cx);
-    }
-
-    pub(in super::super) fn plan_for_charger(&mut self, turn: Option<Time>, held: Option<Place>) {
-        self.charging.keep_request(turn, held);
-    }
-
     pub(in super::super) fn limit_wait_for_charger(&mut self, lacks_floor: bool, cx: &mut Context<'_>) {
         self.charging.limit_wait(lacks_floor, &self.robot, cx);
-    }
-
-    pub(in super::super) fn take_stale_charger_request(&mut self) -> bool {
-        self.charging.take_stale_request()
     }
 
     pub(in super::super) fn choose_chargers(&mut self, cx: &mut Context<'_>) -> Option<Vec<String>> {

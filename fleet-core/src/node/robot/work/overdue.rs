@@ -5,7 +5,7 @@ use core::cmp::Reverse;
 use super::super::progress::Drive;
 use super::super::tasks::Held;
 use super::Work;
-use crate::context::Context;
+use crate::context::{Context, Moment};
 use crate::load::Load;
 use crate::message::Forfeit;
 use crate::overrun::Overrun;
@@ -23,6 +23,14 @@ impl Work {
             step: (2.0 * speed).min(1.0),
         };
         self.progress.watch(&drive, now);
+    }
+
+    /// The body may not work now. It may have to do all of the work in hand again, so the time of that work counts anew.
+    pub(in super::super) fn excuse_work(&mut self, now: Moment) {
+        if self.motion.at_work().is_some() {
+            self.motion.begin_work(now.utc);
+            self.progress.restart_work(now.time);
+        }
     }
 
     pub(in super::super) const fn note_unseen_motion(&mut self) {

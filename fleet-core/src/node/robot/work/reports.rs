@@ -164,7 +164,7 @@ impl Work {
     }
 
     /// Work on `task` has begun, so what was planned before it comes later now.
-    fn put_first(&mut self, task: TaskId, cx: &mut Context<'_>) {
+    pub(super) fn put_first(&mut self, task: TaskId, cx: &mut Context<'_>) {
         for job in self.plan.begin(task, cx) {
             self.put_back_or_forfeit(&job, cx);
         }

@@ -58,7 +58,9 @@ impl Work {
             Some(task) if !self.is_early(cx) => task,
             _ => return self.charge_if_low(service, cx),
         };
-        if let Some(held) = self.tasks.get(task).filter(|_| self.tasks.may_begin(task, now)) {
+        if let Some(held) = self.tasks.get(task)
+            && self.tasks.may_begin(task, now)
+        {
             self.charging.set_wanted(None);
             self.motion.start(held, cx);
         }
@@ -75,9 +77,7 @@ impl Work {
             && self.interruptible_work().is_none()
         {
             self.replan(cx);
-            for job in self.plan.begin(task, cx) {
-                self.put_back_or_forfeit(&job, cx);
-            }
+            self.put_first(task, cx);
         }
     }
 

@@ -33,7 +33,7 @@ use super::{Body, Doing};
 use crate::fleet_settings::Exported;
 use crate::map::RobotMap;
 use crate::setup::{AVAILABILITY, BATTERY_READING, BODY_LINK, POSE, Settings};
-use crate::{Wrong, names, out, say, tasks};
+use crate::{Wrong, must_be, names, out, say, tasks};
 use commands::{Commands, Permit, WorkAt};
 use frame::Origin;
 use listener::{Arrival, Connection, Inbound, Listener};
@@ -124,16 +124,10 @@ impl Socket {
         );
         let origin = table.origin.unwrap_or_default();
         if !(0.3..=600.0).contains(&silence) {
-            return Err(Wrong::new(
-                "robot.silence",
-                format_args!("must be from 0.3 to 600 seconds, but is {silence}"),
-            ));
+            return Err(must_be("robot.silence", "from 0.3 to 600 seconds", silence));
         }
         if tolerance.is_nan() || tolerance <= 0.0 {
-            return Err(Wrong::new(
-                "robot.goal_tolerance",
-                format_args!("must be more than 0 metres, but is {tolerance}"),
-            ));
+            return Err(must_be("robot.goal_tolerance", "more than 0 metres", tolerance));
         }
         if !origin.iter().all(|number| number.is_finite()) {
             return Err(Wrong::new(

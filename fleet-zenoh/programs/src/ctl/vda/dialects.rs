@@ -65,41 +65,23 @@ fn wait_for_a_message(probe: &mut Probe) -> Result<(), Failure> {
 /// The table for the settings file. It has the version, and what is not as usual.
 pub(super) fn as_settings((manufacturer, serial): (&str, &str), dialect: &Dialect) -> String {
     let usual = Dialect::default();
-    let unless = |is_usual: bool, value: toml::Value| (!is_usual).then_some(value);
+    let unusual = |of: fn(&Dialect) -> toml::Value| Some(of(dialect)).filter(|value| *value != of(&usual));
     let keys = [
         ("version", Some(dialect.version.to_string().into())),
         ("prefix", dialect.prefix.clone().map(toml::Value::from)),
         ("aliases", dialect.aliases.map(toml::Value::from)),
-        ("pause", unless(dialect.pause, false.into())),
-        ("updates", unless(dialect.updates, false.into())),
+        ("pause", unusual(|it| it.pause.into())),
+        ("updates", unusual(|it| it.updates.into())),
         ("stitch_actions", dialect.stitch_actions.map(toml::Value::from)),
-        ("text_parameters", unless(!dialect.text_parameters, true.into())),
-        ("loads", unless(dialect.loads, false.into())),
-        (
-            "omits",
-            unless(dialect.omits.is_empty(), dialect.omits.clone().into()),
-        ),
-        ("poll", unless(dialect.poll == usual.poll, dialect.poll.into())),
-        (
-            "silence",
-            unless(dialect.silence == usual.silence, dialect.silence.into()),
-        ),
-        ("trajectories", unless(dialect.trajectories, false.into())),
-        (
-            "deviation",
-            unless(dialect.deviation == usual.deviation, dialect.deviation.into()),
-        ),
-        (
-            "order_interval",
-            unless(
-                dialect.order_interval == usual.order_interval,
-                dialect.order_interval.into(),
-            ),
-        ),
-        (
-            "ahead",
-            unless(dialect.ahead == usual.ahead, dialect.ahead.into()),
-        ),
+        ("text_parameters", unusual(|it| it.text_parameters.into())),
+        ("loads", unusual(|it| it.loads.into())),
+        ("omits", unusual(|it| it.omits.clone().into())),
+        ("poll", unusual(|it| it.poll.into())),
+        ("silence", unusual(|it| it.silence.into())),
+        ("trajectories", unusual(|it| it.trajectories.into())),
+        ("deviation", unusual(|it| it.deviation.into())),
+        ("order_interval", unusual(|it| it.order_interval.into())),
+        ("ahead", unusual(|it| it.ahead.into())),
         ("layout_type", dialect.layout_type.clone().map(toml::Value::from)),
     ];
     let keys = keys

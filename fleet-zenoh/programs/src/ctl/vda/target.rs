@@ -8,6 +8,7 @@ use fleet_vda5050::Address;
 
 use super::probe::Probe;
 use crate::ctl::Failure;
+use crate::ctl::args::numbers;
 use crate::setup::Settings;
 
 /// Which vehicle is meant.
@@ -63,11 +64,7 @@ pub(super) struct Spot {
 
 /// Reads `X,Y`, or the name of a place.
 pub(super) fn place(text: &str, map: Option<&SiteMap>) -> Result<Spot, String> {
-    let number = |part: &str| part.trim().parse().ok().filter(|it: &f64| it.is_finite());
-    let point = text
-        .split_once(',')
-        .and_then(|(x, y)| Some(Point::new(number(x)?, number(y)?)));
-    match (point, map) {
+    match (numbers(text).map(|[x, y]| Point::new(x, y)), map) {
         (Some(point), _) => Ok(Spot {
             point,
             level: None,

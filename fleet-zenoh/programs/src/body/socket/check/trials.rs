@@ -146,8 +146,7 @@ fn miss(rig: &mut Rig<'_>, goal: [f64; 2]) -> Result<f64, String> {
 
 fn drive(rig: &mut Rig<'_>) -> Found {
     let (goal, began) = (far_end(rig)?, Instant::now());
-    rig.command(drive_to(goal));
-    answers(rig, End::Done, rig.args.timeout, "the drive")?;
+    arrives(rig, goal, "the drive")?;
     let (seconds, off) = (began.elapsed().as_secs_f64(), miss(rig, goal)?);
     if off > TOLERANCE {
         return Err(format!(
@@ -243,14 +242,10 @@ fn old_line(rig: &mut Rig<'_>) -> Found {
     };
     rig.renewal = None;
     rig.send(&Command { act, term });
-    answers(
-        rig,
-        End::Expired,
-        rig.args.stopping,
-        "a drive that had expired on its way",
-    )?;
-    stays_at(rig, from, "on a drive that had expired on its way")?;
-    Ok("it refused a drive that had expired on its way".to_owned())
+    let what = "a drive that had expired on its way";
+    answers(rig, End::Expired, rig.args.stopping, what)?;
+    stays_at(rig, from, &format!("on {what}"))?;
+    Ok(format!("it refused {what}"))
 }
 
 fn work(rig: &mut Rig<'_>) -> Found {
@@ -316,13 +311,7 @@ fn restart(rig: &mut Rig<'_>) -> Found {
     rig.connect().map_err(|why| format!("after the restart, {why}"))?;
     stands(rig, "after its new `hello`")?;
     let home = rig.line.unwrap_or_default()[0];
-    rig.command(drive_to(home));
-    answers(
-        rig,
-        End::Done,
-        rig.args.timeout,
-        "the first drive after the restart",
-    )?;
+    arrives(rig, home, "the first drive after the restart")?;
     Ok("it connected again, stood, and drove back to its start".to_owned())
 }
 
@@ -347,6 +336,12 @@ fn lines(rig: &mut Rig<'_>) -> Found {
             "all were valid, with at most {gap:.2} s between two state lines"
         )),
     }
+}
+
+/// Drives to `goal`, and expects `done`. An error calls the drive `what`.
+fn arrives(rig: &mut Rig<'_>, goal: [f64; 2], what: &str) -> Result<f64, String> {
+    rig.command(drive_to(goal));
+    answers(rig, End::Done, rig.args.timeout, what)
 }
 
 const fn drive_to(to: [f64; 2]) -> Act {
@@ -394,13 +389,7 @@ fn set_out(rig: &mut Rig<'_>, metres: f64) -> Result<[f64; 2], String> {
         end,
         rig.args.way_to_try().max(metres + rig.args.way_to_stop()),
     ) {
-        rig.command(drive_to(end));
-        answers(
-            rig,
-            End::Done,
-            rig.args.timeout,
-            "the drive to the end of the line",
-        )?;
+        arrives(rig, end, "the drive to the end of the line")?;
     }
     let (from, goal) = (position(rig)?, far_end(rig)?);
     rig.command(drive_to(goal));

@@ -1,0 +1,151 @@
+//! Carries out what the comparison of [identities](crate::node::witnesses::identity) has decided.
+
+use crate::edition::Edition;
+use crate::identity::Identity;
+use crate::ids::NodeId;
+use crate::ledger::Entry;
+use crate::node::Node;
+use crate::node::witnesses::identity::{Advance, IdentityMessage, Transition, addressees, halt_of_recovery};
+use crate::orders::{Order, Outcome, Progress, Stage};
+use crate::planted::{self, Bug};
+use crate::store::IDENTITY;
+use crate::time::Time;
+use crate::transport::Destination;
+use crate::travel::Travel;
+
+impl Node {
+    pub(crate) fn handle_identity(
+        &mut self,
+        now: Time,
+        from: NodeId,
+        message: IdentityMessage,
+        travel: &mut dyn Travel,
+    ) {
+        match message {
+            // The reader of frames has looked at the tag already.
+            IdentityMessage::Tag(_) => {}
+            IdentityMessage::Card(card, asks) => {
+                if !planted::is(Bug::NoFleetCheck) || self.parts.lineage.identity().is_none() {
+                    let transition = self.identity().judge_card(from, &card, now);
+                    self.make_transition(transition, now, travel);
+                    self.identity().note_card(from, *card, now);
+                }
+                if asks {
+                    self.identity().send_card(Destination::Node(from), false, now);
+                }
+            }
+            IdentityMessage::Decree(identity, edition) => {
+                if self.identity().believes(from) || self.parts.rights.trusts(from) {
+                    self.take_decree(*identity, edition, now, travel);
+                }
+                self.identity().send_card(Destination::Node(from), false, now);
+            }
+        }
+        self.see_bar(now, travel);
+    }
+
+    /// Runs after every frame and timeout.
+    pub(super) fn step_identity(&mut self, now: Time, travel: &mut dyn Travel) {
+        if let Some(coordinator) = &mut self.coordinator {
+            self.parts.lineage.brief(coordinator, &self.me, &self.config);
+        }
+        // Without an identity the journal must stay readable for earlier builds.
+        let may_mark = self.parts.lineage.identity().is_some() && self.robot.is_some() && self.takes_part();
+        self.parts
+            .rotation
+            .track_abstention(may_mark, &self.me, self.coordinator.as_mut(), &mut self.out);
+        if let Some(document) = self.identity().name_fleet(now) {
+            // A write that fails is tried again at the next look.
+            let _ = self.with(now, travel, |node, cx| {
+                node.write_document(IDENTITY, 0, document, cx)
+            });
+        }
+        if self.parts.lineage.begin_look(now, &self.config) {
+            self.see_bar(now, travel);
+            self.identity().end_look(now);
+        }
+    }
+
+    /// Takes `order` a step further if it founds or recovers the fleet. `None` for any other order.
+    pub(crate) fn order_identity(
+        &mut self,
+        now: Time,
+        order: &Order,
+        travel: &mut dyn Travel,
+    ) -> Option<Progress> {
+        let (identity, edition) = match self.identity().advance_order(now, order)? {
+            Advance::Progress(progress) => return Some(*progress),
+            Advance::Decree(identity, edition) => (*identity, edition),
+        };
+        let message = IdentityMessage::Decree(identity.clone().into(), edition.clone());
+        for node in addressees(&identity) {
+            match node == self.me.id {
+                true => self.take_decree(identity.clone(), edition.clone(), now, travel),
+                false => message.send(Destination::Node(node), &mut self.out),
+            }
+        }
+        self.identity().ask_for_cards(now);
+        Some(Stage::Waiting.into())
+    }
+
+    fn take_decree(&mut self, identity: Identity, edition: Edition, now: Time, travel: &mut dyn Travel) {
+        if let Some(own) = self.identity().obeys(&identity, &edition, now) {
+            let transition = self.identity().follow_identity(&own, identity, edition);
+            self.make_transition(transition, now, travel);
+            self.see_bar(now, travel);
+        }
+    }
+
+    fn make_transition(&mut self, transition: Option<Transition>, now: Time, travel: &mut dyn Travel) {
+        match transition {
+            None => {}
+            Some(Transition::Edition(edition)) => self.take_edition(edition, now),
+            Some(Transition::Begin(identity, edition)) => self.begin_with(identity, edition, now, travel),
+            Some(Transition::Recover(identity, edition)) => {
+                // The journal must have the halt before it has the new witnesses.
+                let (halt, name) = (halt_of_recovery(), (identity.draw, usize::MAX));
+                let _ = self.with(now, travel, |node, cx| {
+                    node.halts().add_halt(&halt, name, &mut Outcome::default(), cx)
+                });
+                self.parts.lineage.keep(identity, &mut self.out);
+                self.take_edition(edition, now);
+            }
+        }
+    }
+
+    /// Takes an `identity`, and drops what this node has had as a witness or an observer.
+    fn begin_with(&mut self, identity: Identity, edition: Edition, now: Time, travel: &mut dyn Travel) {
+        if !self.fits_edition(&edition) {
+            return;
+        }
+        let own = self.parts.lineage.identity();
+        let is_foreign = own.is_some_and(|own| own.fleet != identity.fleet);
+        // A witness that waits for its fleet can take a halt all the same.
+        if !is_foreign && !self.me.is_observer {
+            self.pack_parcels();
+        }
+        // A robot of a recovered fleet stays, so that it still reports the tasks that it has finished.
+        if self.coordinator.is_some() || is_foreign {
+            self.leave(now, travel);
+            // It comes back through the gate, as any node does that has just got its identity.
+            self.me.gate.keep_out();
+        }
+        let is_founder =
+            identity.recoveries == 0 && edition.number == identity.edition && self.me.is_named_in(&identity);
+        self.out.store(Entry::Unseated);
+        self.parts.lineage.keep(identity, &mut self.out);
+        self.begin_under(edition, is_founder, now);
+    }
+
+    fn see_bar(&mut self, now: Time, travel: &mut dyn Travel) {
+        if let Some(outside) = self.identity().bar(now) {
+            self.me.gate.bar(now);
+            self.stay_outside(outside, now, travel);
+        } else if self.me.gate.is_barred() {
+            self.me.gate.lift_bar(now);
+            if !self.me.gate.asks() {
+                self.enter(now, travel);
+            }
+        }
+    }
+}
