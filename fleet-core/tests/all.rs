@@ -55,6 +55,8 @@ mod search_reasons;
 mod settings;
 mod sim;
 mod task_change;
+#[path = "shared/testbed.rs"]
+mod testbed;
 mod top_up;
 mod transport;
 mod travel;

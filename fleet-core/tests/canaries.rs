@@ -1,13 +1,15 @@
 //! Staged settings that prove something, and decisions of the leader that are not lost.
 
+use std::time::Duration;
+
 use fleet_core::health::{Effect, Restriction};
 use fleet_core::rollout::{self, Artefact, Command, CommandError, Software};
 use fleet_core::settings::{Change, DOCUMENT, FleetSettings, Item, Key, Layer, Parameter, Value};
 use fleet_core::sim::{Arrivals, Setup, Sim};
-use fleet_core::{
-    Config, Driver, Euclidean, Event, MemoryNetwork, Node, NodeId, Output, Place, Robot, RobotId, RobotSpec,
-};
-use fleet_core::{Stop, Task, TaskId, TaskSpec, Time, Transport, Turn, UtcTime};
+use fleet_core::{Config, Euclidean, Event, Node, NodeId, Output, Place, Robot, RobotId, RobotSpec};
+use fleet_core::{Stop, Task, TaskId, TaskSpec, Time, Turn, UtcTime};
+
+use crate::testbed::{Lossless, Testbed};
 
 const CHIEF: NodeId = NodeId::from_u128(100);
 const ROBOTS: [RobotId; 3] = [
@@ -56,48 +58,26 @@ fn trial(speed: f64) -> Items {
 }
 
 /// A coordinator, and then three robots.
-struct Fleet<T: Transport> {
-    drivers: Vec<Driver<T>>,
-    tick: u64,
-}
+type Fleet = Testbed<Lossless>;
 
-fn fleet(frame: usize) -> Fleet<impl Transport> {
-    let (network, mut config) = (MemoryNetwork::new(), Config::new(CHIEF));
+fn fleet(frame: usize) -> Fleet {
+    let mut config = Config::new(CHIEF);
     config.limits.frame = frame;
     let robots = ROBOTS.map(|id| Node::robot(config.clone(), robot(id), 1).unwrap());
-    let nodes = [Node::coordinator(config, CHIEF, 1).unwrap()]
-        .into_iter()
-        .chain(robots);
-    let drive = |node: Node| {
-        let transport = network.join(node.id());
-        Driver::new(node, transport)
-    };
-    let mut fleet = Fleet {
-        drivers: nodes.map(drive).collect(),
-        tick: 0,
-    };
+    let chief = Node::coordinator(config, CHIEF, 1).unwrap();
+    let mut fleet = Testbed::lossless([chief].into_iter().chain(robots));
     fleet.run(2);
     fleet
 }
 
-impl<T: Transport> Fleet<T> {
-    fn now(&self) -> Time {
-        Time::from_micros(self.tick * 100_000)
-    }
-
+impl Fleet {
     fn run(&mut self, seconds: u64) {
-        for _ in 0..seconds * 10 {
-            self.tick += 1;
-            let now = self.now();
-            self.drivers
-                .iter_mut()
-                .for_each(|driver| driver.step(now, &mut Euclidean));
-        }
+        (0..seconds * 10).for_each(|_| self.advance(Duration::from_millis(100)));
     }
 
     fn at<R>(&mut self, node: usize, call: impl FnOnce(&mut Turn<'_>) -> R) -> R {
-        let now = self.now();
-        call(&mut self.drivers[node].turn(now, &mut Euclidean))
+        let now = self.now;
+        call(&mut self.node(node).turn(now, &mut Euclidean))
     }
 
     fn set(&mut self, stage: Option<&str>, items: Items) {
@@ -113,7 +93,7 @@ impl<T: Transport> Fleet<T> {
     }
 
     fn settings(&self) -> &FleetSettings {
-        self.drivers[0].node().fleet_settings()
+        self.nodes[&0].fleet_settings()
     }
 
     fn last_why(&self) -> &str {
@@ -318,14 +298,14 @@ fn speed_limits_the_plans_of_robot_and_coordinator() {
     for (limit, speed) in [(0.25, 0.25), (3.0, 1.0)] {
         fleet.set(None, vec![value(Layer::Fleet, "speed", limit)]);
         fleet.run(2);
-        let members = fleet.drivers[0].node().members();
+        let members = fleet.nodes[&0].members();
         assert!(members.map(|member| member.robot().speed()).eq([speed; 3]));
     }
     let task = TaskSpec::new(TaskId::from_u128(7), vec![Stop::at(Place::at(10.0, 0.0))]);
     fleet.at(0, |turn| turn.submit(Task::new(task).unwrap())).unwrap();
     fleet.run(3);
-    let arrival = |fleet: &Fleet<_>| {
-        let mut plans = fleet.drivers.iter().flat_map(|driver| driver.node().plan());
+    let arrival = |fleet: &Fleet| {
+        let mut plans = fleet.nodes.values().flat_map(Node::plan);
         plans.next().unwrap().1.end
     };
     let before = arrival(&fleet);
@@ -338,7 +318,7 @@ fn speed_limits_the_plans_of_robot_and_coordinator() {
 #[test]
 fn speed_slows_a_simulated_body_on_its_way() {
     let task = TaskSpec::new(TaskId::from_u128(7), vec![Stop::at(Place::at(20.0, 0.0))]);
-    let tasks = Arrivals::Timed(vec![(std::time::Duration::ZERO, Task::new(task).unwrap())]);
+    let tasks = Arrivals::Timed(vec![(Duration::ZERO, Task::new(task).unwrap())]);
     let setup = Setup::new(
         Config::new(CHIEF),
         Box::new(Euclidean),

@@ -3,13 +3,14 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use fleet_core::drive::Driver;
 use fleet_core::ledger::Phase;
-use fleet_core::transport::{MemoryNetwork, MemoryTransport};
 use fleet_core::travel::Euclidean;
 use fleet_core::{
-    Config, Event, Node, NodeId, Place, Report, Robot, RobotId, RobotSpec, Stop, Task, TaskId, TaskSpec, Time,
+    Config, Event, Node, NodeId, Output, Place, Report, Robot, RobotId, RobotSpec, Stop, Task, TaskId,
+    TaskSpec, Time,
 };
+
+use crate::testbed::{Script, Testbed};
 
 const TICK: Duration = Duration::from_millis(20);
 
@@ -30,22 +31,31 @@ fn task(k: u128) -> Task {
     .unwrap()
 }
 
-struct Fleet {
-    network: MemoryNetwork,
-    nodes: BTreeMap<NodeId, Driver<MemoryTransport>>,
-    now: Time,
+type Fleet = Testbed<Work>;
+
+#[derive(Default)]
+struct Work {
     /// How often each task was begun.
     begun: BTreeMap<TaskId, u32>,
 }
 
+impl Script for Work {
+    type Key = NodeId;
+
+    fn observe(fleet: &mut Fleet, at: NodeId, output: &Output) {
+        if let Output::Event(Event::Start { task, .. }) = output {
+            *fleet.begun.entry(task.id()).or_default() += 1;
+            let (now, node) = (fleet.now, fleet.node(at));
+            for report in [Report::Begun, Report::StopDone] {
+                node.report(now, task.id(), report, &mut Euclidean).unwrap();
+            }
+        }
+    }
+}
+
 impl Fleet {
     fn new(config: &Config, robots: u128) -> Self {
-        let mut fleet = Fleet {
-            network: MemoryNetwork::new(),
-            nodes: BTreeMap::new(),
-            now: Time::from_secs(10),
-            begun: BTreeMap::new(),
-        };
+        let mut fleet = Testbed::empty(Time::from_secs(10), Work::default());
         for id in &config.witnesses {
             fleet.start(Node::coordinator(config.clone(), *id, 1).unwrap());
         }
@@ -57,8 +67,7 @@ impl Fleet {
     }
 
     fn start(&mut self, node: Node) {
-        let id = node.id();
-        self.nodes.insert(id, Driver::new(node, self.network.join(id)));
+        self.nodes.insert(node.id(), node);
     }
 
     fn stop(&mut self, id: NodeId) {
@@ -68,40 +77,23 @@ impl Fleet {
     fn run(&mut self, seconds: u64) {
         let end = self.now + Duration::from_secs(seconds);
         while self.now < end {
-            self.now = self.now + TICK;
-            for driver in self.nodes.values_mut() {
-                driver.step(self.now, &mut Euclidean);
-                while let Some(event) = driver.next_event() {
-                    if let Event::Start { task, .. } = event {
-                        *self.begun.entry(task.id()).or_default() += 1;
-                        let node = driver.node_mut();
-                        for report in [Report::Begun, Report::StopDone] {
-                            node.report(self.now, task.id(), report, &mut Euclidean).unwrap();
-                        }
-                    }
-                }
-            }
+            self.advance(TICK);
         }
-    }
-
-    fn node(&mut self, id: NodeId) -> &mut Node {
-        self.nodes.get_mut(&id).unwrap().node_mut()
     }
 
     fn submit(&mut self, to: NodeId, k: u128) {
         let now = self.now;
-        self.node(to).submit(now, task(k), &mut Euclidean).unwrap();
+        self.node(to).turn(now, &mut Euclidean).submit(task(k)).unwrap();
     }
 
     /// Every node takes a step; `false` if one of them may not yet.
     fn step(&mut self, edition: u32, witnesses: &[NodeId], successors: &[NodeId]) -> Result<(), String> {
         let (now, mut result) = (self.now, Ok(()));
-        for driver in self
+        for node in self
             .nodes
             .values_mut()
-            .filter(|driver| driver.node().config().edition < edition)
+            .filter(|node| node.config().edition < edition)
         {
-            let node = driver.node_mut();
             let taken = node.change_witnesses(now, edition, witnesses.to_vec(), successors.to_vec());
             result = result.and(taken.map_err(|invalid| invalid.to_string()));
         }
@@ -109,7 +101,7 @@ impl Fleet {
     }
 
     fn phase(&self, at: NodeId, k: u128) -> Option<Phase> {
-        let record = self.nodes[&at].node().record(TaskId::from_u128(k))?;
+        let record = self.nodes[&at].record(TaskId::from_u128(k))?;
         Some(record.state.phase.clone())
     }
 }

@@ -61,7 +61,8 @@ fn a_task_is_acknowledged_when_a_majority_has_it_on_disk_and_survives_a_restart_
     run(&mut witnesses, 0..5);
     witnesses[0]
         .node_mut()
-        .submit(at(5), task(7), &mut Euclidean)
+        .turn(at(5), &mut Euclidean)
+        .submit(task(7))
         .unwrap();
     assert_eq!(accepted(&mut witnesses[0]), [], "it alone is no majority");
     run(&mut witnesses, 5..8);
@@ -93,7 +94,8 @@ fn a_node_whose_journal_fails_says_nothing_until_it_can_write_again() {
     }
     witnesses[0]
         .node_mut()
-        .submit(at(5), task(7), &mut Euclidean)
+        .turn(at(5), &mut Euclidean)
+        .submit(task(7))
         .unwrap();
     run(&mut witnesses, 5..100);
     assert_eq!(accepted(&mut witnesses[0]), [], "it could not write it down");
@@ -184,7 +186,11 @@ fn frames_that_arrive_together_share_a_sync() {
     let node = Node::coordinator(config(), WITNESSES[1], kept.boot).unwrap();
     let mut second = Driver::with_journal(node, network.join(WITNESSES[1]), journal);
     for k in 0..100 {
-        first.node_mut().submit(at(0), task(k), &mut Euclidean).unwrap();
+        first
+            .node_mut()
+            .turn(at(0), &mut Euclidean)
+            .submit(task(k))
+            .unwrap();
     }
     first.step(at(0), &mut Euclidean);
     second.step(at(0), &mut Euclidean);

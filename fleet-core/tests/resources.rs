@@ -2,7 +2,7 @@
 
 mod conditions;
 
-use std::collections::BTreeMap;
+use std::sync::Arc;
 use std::time::Duration;
 
 use fleet_core::ledger::Entry;
@@ -17,21 +17,25 @@ use fleet_core::{
 };
 
 use crate::planted::search;
+use crate::testbed::{Frame, Script, Testbed};
 
 mod bodies;
 
 const WITNESSES: [u128; 3] = [101, 102, 103];
 const IN_BAY: Place = Place::at(3.0, 0.0);
+/// The kinds of the frames about resources, and about the bodies in them.
+const RESOURCES: u8 = 64;
+const BODIES: u8 = 71;
 
 fn id(number: u128) -> NodeId {
     NodeId::from_u128(number)
 }
 
 /// Three robots stand before a door, behind which is a bay for two.
-struct Site {
+type Site = Testbed<Rig>;
+
+struct Rig {
     config: Config,
-    nodes: BTreeMap<NodeId, Node>,
-    now: Time,
     map: Euclidean,
     /// The frames and journal entries about resources, in hexadecimal.
     written: Vec<String>,
@@ -50,6 +54,42 @@ fn with_process(frame: &[u8], process: u8) -> Vec<u8> {
         *of_ticket = process;
     }
     frame
+}
+
+fn line(what: &str, bytes: &[u8]) -> String {
+    let hex: String = bytes.iter().map(|byte| format!("{byte:02x}")).collect();
+    format!("{what} {hex}")
+}
+
+impl Script for Rig {
+    type Key = NodeId;
+
+    fn observe(site: &mut Site, from: NodeId, output: &Output) {
+        match output {
+            Output::Store(entry @ Entry::Resource(_)) => site.written.push(line("entry", &entry.encode())),
+            Output::Store(entry @ Entry::Presence(_)) => site.of_bodies.push(line("entry", &entry.encode())),
+            Output::Send(sent) if sent.frame[1] == RESOURCES => site.written.push(line("frame", &sent.frame)),
+            Output::Send(sent) if sent.frame[1] == BODIES => {
+                let is_earlier = |node: &NodeId| *node == from || sent.to == Destination::Node(*node);
+                if !site.earlier.iter().any(is_earlier) {
+                    site.of_bodies.push(line("frame", &sent.frame));
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn carry(&mut self, Frame { from, to, bytes }: Frame<NodeId>) -> Option<Arc<[u8]>> {
+        let is_earlier = |node| self.earlier.contains(&node);
+        match bytes[1] {
+            _ if !is_earlier(from) && !is_earlier(to) => Some(bytes),
+            BODIES => None,
+            RESOURCES if self.has_earlier_tickets => {
+                Some(with_process(&bytes, u8::from(!is_earlier(from))).into())
+            }
+            _ => Some(bytes),
+        }
+    }
 }
 
 impl Site {
@@ -82,83 +122,35 @@ impl Site {
             .unwrap()
         };
         let robots = (1..=3).map(|k| (id(k), Node::robot(config.clone(), body(k), 1).unwrap()));
-        let mut site = Site {
-            nodes: robots.collect(),
-            config,
-            now: Time::ZERO,
+        let rig = Rig {
+            config: config.clone(),
             map: Euclidean,
             written: Vec::new(),
             of_bodies: Vec::new(),
             earlier: Vec::new(),
             has_earlier_tickets: false,
         };
+        let mut site = Testbed::empty(Time::ZERO, rig);
+        site.nodes.extend(robots);
         WITNESSES.into_iter().for_each(|witness| site.start(witness, 1));
         site.run(2);
         site
     }
 
     fn start(&mut self, witness: u128, boot: u32) {
-        self.nodes.insert(
-            id(witness),
-            Node::coordinator(self.config.clone(), id(witness), boot).unwrap(),
-        );
+        let node = Node::coordinator(self.config.clone(), id(witness), boot).unwrap();
+        self.nodes.insert(id(witness), node);
     }
 
     fn at(&mut self, node: u128) -> Turn<'_> {
         self.nodes
             .get_mut(&id(node))
             .unwrap()
-            .turn(self.now, &mut self.map)
+            .turn(self.now, &mut self.script.map)
     }
 
     fn run(&mut self, seconds: u32) {
-        let hex = |bytes: &[u8]| bytes.iter().map(|byte| format!("{byte:02x}")).collect::<String>();
-        for _ in 0..seconds * 10 {
-            self.now = self.now + Duration::from_millis(100);
-            self.nodes
-                .values_mut()
-                .for_each(|node| node.handle_timeout(self.now, &mut Euclidean));
-            while let Some((from, output)) = self
-                .nodes
-                .iter_mut()
-                .find_map(|(id, node)| Some((*id, node.poll_output()?)))
-            {
-                match output {
-                    Output::Store(entry @ Entry::Resource(_)) => {
-                        self.written.push(format!("entry {}", hex(&entry.encode())))
-                    }
-                    Output::Store(entry @ Entry::Presence(_)) => {
-                        self.of_bodies.push(format!("entry {}", hex(&entry.encode())))
-                    }
-                    Output::Send(mut sent) => {
-                        let is_earlier = |node: &NodeId| *node == from || sent.to == Destination::Node(*node);
-                        if sent.frame[1] == 71 {
-                            if self.earlier.iter().any(is_earlier) {
-                                continue;
-                            }
-                            self.of_bodies.push(format!("frame {}", hex(&sent.frame)));
-                        }
-                        if sent.frame[1] == 64 {
-                            self.written.push(format!("frame {}", hex(&sent.frame)));
-                            if self.has_earlier_tickets && self.earlier.iter().any(is_earlier) {
-                                sent.frame =
-                                    with_process(&sent.frame, u8::from(!self.earlier.contains(&from))).into();
-                            }
-                        }
-                        let is_for = |node: &&mut Node| {
-                            sent.to == Destination::Node(node.id())
-                                || (sent.to == Destination::Robots && node.body().is_some())
-                                || (sent.to == Destination::Near && node.id() != from)
-                        };
-                        self.nodes
-                            .values_mut()
-                            .filter(is_for)
-                            .for_each(|node| node.handle_frame(self.now, from, &sent.frame, &mut Euclidean));
-                    }
-                    _ => {}
-                }
-            }
-        }
+        (0..seconds * 10).for_each(|_| self.advance(Duration::from_millis(100)));
     }
 
     /// Gives the robot a task in the bay, and lets it ask for the way.

@@ -39,11 +39,11 @@ impl Witness {
     }
 
     fn submit(&mut self, task: Task) -> Result<(), SubmitError> {
-        self.node.submit(self.now, task, &mut Euclidean)
+        self.node.turn(self.now, &mut Euclidean).submit(task)
     }
 
     fn cancel(&mut self, k: u128) {
-        assert_eq!(self.node.cancel(self.now, id(k), &mut Euclidean), Ok(true));
+        assert_eq!(self.node.turn(self.now, &mut Euclidean).cancel(id(k)), Ok(true));
     }
 
     /// Cancels task 1, and waits until its content is gone.

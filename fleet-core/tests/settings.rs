@@ -1,5 +1,8 @@
 //! The settings of a fleet, and the store below them.
 
+use std::sync::Arc;
+use std::time::Duration;
+
 use fleet_core::health::{Effect, Restriction};
 use fleet_core::planted::{Bug, plant};
 use fleet_core::settings::{Change, FleetSettings, Item, Key, Layer, Parameter, Value};
@@ -7,9 +10,10 @@ use fleet_core::sim::settings::storm;
 use fleet_core::sim::trial::Coverage;
 use fleet_core::sim::{Arrivals, Setup, Sim};
 use fleet_core::store::{MAX_DOCUMENTS, MAX_VALUE, Outcome, WriteError};
-use fleet_core::transport::Destination;
 use fleet_core::{Config, Drain, Euclidean, Event, Node, NodeId, Output, Place, Robot, RobotId, RobotSpec};
 use fleet_core::{Report, Stop, Strategy, Task, TaskId, TaskSpec, Time, UtcTime};
+
+use crate::testbed::{Frame, Script, Testbed};
 
 const ROBOT: RobotId = RobotId::from_u128(1);
 const ABSENT: RobotId = RobotId::from_u128(2);
@@ -119,25 +123,22 @@ fn storms_find_planted_bugs() {
     }
 }
 
-/// Runs witnesses for 20 seconds. The frames of the store from and to the witness `cut` are lost.
-fn run(nodes: &mut [Node; 3], start: u64, cut: Option<usize>) {
-    for (tick, from) in (0..200).flat_map(|tick| [0, 1, 2].map(|from| (tick, from))) {
-        let (now, sender) = (
-            Time::from_micros(start * 1_000_000 + tick * 100_000),
-            nodes[from].id(),
-        );
-        nodes[from].handle_timeout(now, &mut Euclidean);
-        while let Some(output) = nodes[from].poll_output() {
-            if let Output::Send(sent) = output
-                && let Some(to) = nodes
-                    .iter()
-                    .position(|node| sent.to == Destination::Node(node.id()))
-                && !(sent.frame[1] == 65 && [Some(from), Some(to)].contains(&cut))
-            {
-                nodes[to].handle_frame(now, sender, &sent.frame, &mut Euclidean);
-            }
-        }
+/// The frames of the store from and to this witness are lost.
+struct Cut(Option<u128>);
+
+impl Script for Cut {
+    type Key = u128;
+
+    fn carry(&mut self, Frame { from, to, bytes }: Frame<u128>) -> Option<Arc<[u8]>> {
+        let is_lost = bytes[1] == 65 && [Some(from), Some(to)].contains(&self.0);
+        (!is_lost).then_some(bytes)
     }
+}
+
+/// Runs witnesses for 20 seconds.
+fn run(bed: &mut Testbed<Cut>, cut: Option<u128>) {
+    bed.script = Cut(cut);
+    (0..200).for_each(|_| bed.advance(Duration::from_millis(100)));
 }
 
 #[test]
@@ -146,19 +147,20 @@ fn a_witness_without_its_journal_votes_only_after_it_has_copied_the_documents() 
         plant(bug);
         let witness =
             |id, boot| Node::coordinator(node(3, 1).config().clone(), NodeId::from_u128(id), boot).unwrap();
-        let mut nodes = [1, 2, 3].map(|id| witness(id, 1));
-        nodes[0]
+        let mut bed = Testbed::empty(Time::ZERO, Cut(None));
+        bed.nodes.extend([1, 2, 3].map(|id| (id, witness(id, 1))));
+        bed.node(1)
             .write_document(Time::ZERO, "a", 0, vec![1], &mut Euclidean)
             .unwrap();
-        run(&mut nodes, 0, Some(2));
-        nodes[1] = witness(2, 2);
-        run(&mut nodes, 20, Some(0));
-        nodes[2]
+        run(&mut bed, Some(3));
+        bed.nodes.insert(2, witness(2, 2));
+        run(&mut bed, Some(1));
+        bed.node(3)
             .write_document(Time::from_secs(40), "a", 0, vec![2], &mut Euclidean)
             .unwrap();
-        run(&mut nodes, 40, Some(0));
-        run(&mut nodes, 60, None);
-        for node in nodes {
+        run(&mut bed, Some(1));
+        run(&mut bed, None);
+        for node in bed.nodes.values() {
             assert!(node.is_ready());
             assert_eq!(node.document("a").unwrap().value(), [survivor]);
         }
@@ -240,7 +242,8 @@ fn built_in_parameters_change_what_a_node_does() {
     let task = TaskSpec::new(TaskId::from_u128(7), vec![Stop::at(Place::at(1.0, 0.0))]);
     let mut working = node.clone();
     working
-        .submit(Time::ZERO, Task::new(task).unwrap(), &mut Euclidean)
+        .turn(Time::ZERO, &mut Euclidean)
+        .submit(Task::new(task).unwrap())
         .unwrap();
     let mut attempts = 0;
     for now in (0..600).map(|tick| Time::from_micros(tick * 100_000)) {

@@ -5,9 +5,11 @@ use std::time::Duration;
 use fleet_core::resource::{Kind, Resource};
 use fleet_core::sim::{Arrivals, Doing, Happening, Observer, Setup, Sim};
 use fleet_core::{
-    BatterySpec, Condition, Config, Driver, Euclidean, Event, MemoryNetwork, Node, NodeId, Place, Priority,
-    Robot, RobotId, RobotSpec, Scheduling, Stop, Strategy, Task, TaskId, TaskSpec, Time,
+    BatterySpec, Condition, Config, Euclidean, Event, Node, NodeId, Place, Priority, Robot, RobotId,
+    RobotSpec, Scheduling, Stop, Strategy, Task, TaskId, TaskSpec, Time,
 };
+
+use crate::testbed::Testbed;
 
 const CHIEF: NodeId = NodeId::from_u128(100);
 
@@ -218,7 +220,7 @@ fn a_robot_that_has_broken_off_works_on_if_another_has_taken_its_charger() {
 
 #[test]
 fn a_loop_that_has_not_allowed_it_gets_no_top_up_and_no_robot_gives_way_to_it() {
-    let (network, config) = (MemoryNetwork::new(), &configs()[0]);
+    let config = &configs()[0];
     let robot = |k, level| Node::robot(config.clone(), robot((k, &(3.0, level, 0.0))), 1).unwrap();
     let mut nodes = [
         robot(0, 0.6),
@@ -226,19 +228,10 @@ fn a_loop_that_has_not_allowed_it_gets_no_top_up_and_no_robot_gives_way_to_it() 
         Node::coordinator(config.clone(), CHIEF, 1).unwrap(),
     ];
     nodes[0].allow_top_ups();
-    let mut drivers = nodes.map(|node| {
-        let link = network.join(node.id());
-        Driver::new(node, link)
-    });
-    let mut orders = Vec::new();
-    for now in (0..3_000).map(|tick| Time::ZERO + Duration::from_millis(100 * tick)) {
-        for (k, driver) in drivers.iter_mut().enumerate() {
-            driver.step(now, &mut Euclidean);
-            let events = std::iter::from_fn(|| driver.next_event());
-            let own = events.filter(|event| matches!(event, Event::Charge { .. } | Event::LeaveCharger));
-            orders.extend(own.map(|event| (k, event)));
-        }
-    }
+    let mut bed = Testbed::lossless(nodes);
+    (1..3_000).for_each(|_| bed.advance(Duration::from_millis(100)));
+    let mut orders = bed.script.events;
+    orders.retain(|(_, event)| matches!(event, Event::Charge { .. } | Event::LeaveCharger));
     let at = Place::at(0.0, 0.0);
     assert_eq!(orders, [(0, Event::Charge { at })]);
 }

@@ -1,5 +1,7 @@
 //! What makes a control loop short: turns, nodes that open their journal in one call, and settings from a file.
 
+#![expect(deprecated, reason = "a turn must do what the calls on the node do")]
+
 use std::fmt::Debug;
 use std::fs;
 use std::path::{Path, PathBuf};

@@ -72,10 +72,16 @@ fn a_former_witness_hands_over_drains_and_cancels_also_after_a_restart() {
     fleet.run(50);
     let (now, robot) = (fleet.now, RobotId::from_u128(5));
     let witness = fleet.node(3);
-    assert!(witness.cancel(now, TaskId::from_u128(1), &mut Euclidean).is_ok());
     assert!(
         witness
-            .drain(now, robot, Some(Drain::Finish), &mut Euclidean)
+            .turn(now, &mut Euclidean)
+            .cancel(TaskId::from_u128(1))
+            .is_ok()
+    );
+    assert!(
+        witness
+            .turn(now, &mut Euclidean)
+            .drain(robot, Some(Drain::Finish))
             .is_ok()
     );
     // It learns from a plain robot that it has lost its seat, and reaches no witness before it restarts.

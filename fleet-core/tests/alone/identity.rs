@@ -7,7 +7,7 @@ use fleet_core::orders::{Command, Order, Outcome, Stage};
 use fleet_core::output::Outside;
 use fleet_core::{Euclidean, Event, Phase, RobotId, Succession, TaskId};
 
-use super::rig::{Fleet, LAPTOP, id, submit, task};
+use super::rig::{Fleet, Folder, LAPTOP, id, submit, task};
 
 fn give(fleet: &mut Fleet, k: u128, command: Command) -> Outcome {
     let order = Order::new(fleet.now.as_micros(), command);
@@ -64,13 +64,13 @@ fn is_of_other_fleet(fleet: &mut Fleet, k: u128) -> bool {
 }
 
 /// The journal of the robot 6, which has become a witness in another fleet that had an open task and a halt.
-fn old_folder(mut other: Fleet) -> (u32, Vec<Vec<u8>>) {
+fn old_folder(mut other: Fleet) -> Folder {
     other.run(3);
     replace(&mut other, 1..=3);
     halt_site(&mut other, 4);
     other.order(4, &submit(task(99)));
     other.run(3);
-    other.journals.remove(&6).unwrap()
+    other.folder(6)
 }
 
 #[test]
@@ -134,7 +134,7 @@ fn a_spare_with_an_old_folder_is_kept_out_until_the_folder_is_emptied() {
             if is_founded {
                 give(&mut fleet, 1, Command::Found);
             }
-            fleet.journals.insert(6, folder.clone());
+            fleet.set_folder(6, folder.clone());
             fleet.start(6);
             fleet.run(20);
             let Some(Outside::OtherFleet(spare)) = fleet.node(6).kept_out().cloned() else {
@@ -291,7 +291,7 @@ fn one_order_recovers_a_fleet_whatever_the_others_have_on_their_disks() {
         fleet.run(3);
         (1..=6).for_each(|k| fleet.kill(k));
         [1, 2].into_iter().for_each(|k| fleet.wipe(k));
-        fleet.journals.insert(6, folder.clone());
+        fleet.set_folder(6, folder.clone());
         for k in order {
             fleet.start(k);
             fleet.run(10);

@@ -84,10 +84,10 @@ fn an_observer_has_no_vote_and_never_leads() {
     fleet.kill(2);
     let now = fleet.now;
     assert_eq!(
-        fleet.node(LAPTOP).submit(now, task(1), &mut Euclidean),
+        fleet.node(LAPTOP).turn(now, &mut Euclidean).submit(task(1)),
         Err(SubmitError::NotCoordinator)
     );
-    fleet.node(3).submit(now, task(1), &mut Euclidean).unwrap();
+    fleet.node(3).turn(now, &mut Euclidean).submit(task(1)).unwrap();
     fleet.run(60);
     assert!(
         fleet
@@ -107,7 +107,7 @@ fn an_observer_that_is_not_trusted_is_told_so_and_sees_nothing() {
     fleet.rights = Rights::default();
     let mut fleet = fleet.with_robots(3);
     let now = fleet.now;
-    fleet.node(1).submit(now, task(1), &mut Euclidean).unwrap();
+    fleet.node(1).turn(now, &mut Euclidean).submit(task(1)).unwrap();
     fleet.start(LAPTOP);
     fleet.run(8);
     assert_eq!(
@@ -117,4 +117,27 @@ fn an_observer_that_is_not_trusted_is_told_so_and_sees_nothing() {
     let is_told =
         |(k, event): &(u128, Event)| *k == LAPTOP && matches!(event, Event::KeptOut(Outside::Unfit { .. }));
     assert!(fleet.events.iter().any(is_told));
+}
+
+#[test]
+fn an_observer_that_learns_late_of_a_restart_sees_that_the_robot_has_resumed() {
+    let (mut fleet, robot) = (Fleet::new().with_robots(4), RobotId::from_u128(4));
+    fleet.start(LAPTOP);
+    fleet.run(8);
+    for halt in [true, false] {
+        let now = fleet.now;
+        fleet.node(1).turn(now, &mut Euclidean).halt(robot, halt).unwrap();
+        fleet.run(3);
+    }
+    assert_eq!(fleet.node(LAPTOP).halt_of(robot), HaltState::Free);
+
+    // The laptop misses how the robot confirms the end of its halt anew, and hears of its restart only afterwards.
+    fleet.is_linked = Box::new(|from, to| from != LAPTOP && to != LAPTOP);
+    fleet.kill(4);
+    fleet.start(4);
+    fleet.run(10);
+    assert_eq!(fleet.node(1).halt_of(robot), HaltState::Free);
+    fleet.is_linked = Box::new(|_, _| true);
+    fleet.run(20);
+    assert_eq!(fleet.node(LAPTOP).halt_of(robot), HaltState::Free);
 }

@@ -1,15 +1,18 @@
 //! Real nodes with journals on a network without delay, and simulated fleets of the same shape.
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 use std::time::Duration;
 
 use fleet_core::orders::{Command, Order, Progress, Rights, Stage};
 use fleet_core::sim::{Arrivals, Happening, Observer, Setup};
-use fleet_core::transport::{Destination, Outgoing};
+use fleet_core::transport::Outgoing;
 use fleet_core::{
     Assurance, Config, Euclidean, Event, Node, NodeId, Output, Phase, Place, Report, Robot, RobotId,
 };
 use fleet_core::{RobotSpec, Stop, Strategy, Succession, Task, TaskId, TaskSpec, Time};
+
+use crate::testbed::{Frame, Script, Testbed};
 
 const TICK: Duration = Duration::from_millis(50);
 /// The number of an observer.
@@ -106,8 +109,12 @@ impl<T: Observer> Observer for Both<T> {
 }
 
 /// Robots do each task a second after its start, wherever it is.
-pub(super) struct Fleet {
-    pub(super) now: Time,
+pub(super) type Fleet = Testbed<Rig>;
+
+/// The restart count and the journal of a node.
+pub(super) type Folder = (u32, Vec<Vec<u8>>);
+
+pub(super) struct Rig {
     pub(super) config: Config,
     pub(super) succession: Option<Succession>,
     pub(super) requires_founding: bool,
@@ -118,16 +125,35 @@ pub(super) struct Fleet {
     pub(super) result: String,
     pub(super) events: Vec<(u128, Event)>,
     pub(super) sent: Vec<(u128, Outgoing)>,
-    nodes: BTreeMap<u128, Node>,
-    /// The restart count and the entries of each node.
-    pub(super) journals: BTreeMap<u128, (u32, Vec<Vec<u8>>)>,
+    boots: BTreeMap<u128, u32>,
     work: BTreeMap<u128, (TaskId, Time)>,
+}
+
+impl Script for Rig {
+    type Key = u128;
+
+    fn observe(fleet: &mut Fleet, k: u128, output: &Output) {
+        match output {
+            Output::Send(outgoing) => fleet.sent.push((k, outgoing.clone())),
+            Output::Event(event) => {
+                if let Event::Start { task, .. } = event {
+                    let end = fleet.now + Duration::from_secs(1);
+                    fleet.work.insert(k, (task.id(), end));
+                }
+                fleet.events.push((k, event.clone()));
+            }
+            _ => {}
+        }
+    }
+
+    fn carry(&mut self, frame: Frame<u128>) -> Option<Arc<[u8]>> {
+        (self.is_linked)(frame.from, frame.to).then_some(frame.bytes)
+    }
 }
 
 impl Fleet {
     pub(super) fn new() -> Self {
-        Fleet {
-            now: Time::ZERO,
+        let rig = Rig {
             config: config(),
             succession: Some(Succession::default()),
             requires_founding: false,
@@ -137,10 +163,10 @@ impl Fleet {
             result: "clean".into(),
             events: Vec::new(),
             sent: Vec::new(),
-            nodes: BTreeMap::new(),
-            journals: BTreeMap::new(),
+            boots: BTreeMap::new(),
             work: BTreeMap::new(),
-        }
+        };
+        Testbed::empty(Time::ZERO, rig)
     }
 
     /// Starts this many robots, and lets them find each other.
@@ -152,13 +178,15 @@ impl Fleet {
 
     /// Starts a robot, or an observer if `k` is 100 or more, with the journal that it has.
     pub(super) fn start(&mut self, k: u128) {
-        let (boot, entries) = self.journals.entry(k).or_default();
-        *boot += 1;
+        let boot = *self.boots.entry(k).and_modify(|boot| *boot += 1).or_insert(1);
         let node = match k {
-            ..100 => Node::robot(self.config.clone(), robot(k), *boot),
-            _ => Node::observer(self.config.clone(), id(k), *boot),
+            ..100 => Node::robot(self.config.clone(), robot(k), boot),
+            _ => Node::observer(self.config.clone(), id(k), boot),
         };
-        let mut node = node.unwrap().with_memory(entries).unwrap();
+        let mut node = node
+            .unwrap()
+            .with_memory(self.journals.entry(k).or_default())
+            .unwrap();
         if self.asks {
             node = node.joining((self.now.as_micros() << 16) + k as u64 * 4);
         }
@@ -178,16 +206,22 @@ impl Fleet {
     }
 
     pub(super) fn wipe(&mut self, k: u128) {
+        self.boots.remove(&k);
         self.journals.remove(&k);
+    }
+
+    pub(super) fn folder(&self, k: u128) -> Folder {
+        (self.boots[&k], self.journals[&k].clone())
+    }
+
+    pub(super) fn set_folder(&mut self, k: u128, (boot, journal): Folder) {
+        self.boots.insert(k, boot);
+        self.journals.insert(k, journal);
     }
 
     /// Writes the journal of `k` anew, as a driver does from time to time.
     pub(super) fn compact(&mut self, k: u128) {
-        self.journals.get_mut(&k).unwrap().1 = self.nodes[&k].memory().collect();
-    }
-
-    pub(super) fn node(&mut self, k: u128) -> &mut Node {
-        self.nodes.get_mut(&k).unwrap()
+        self.journals.insert(k, self.nodes[&k].memory().collect());
     }
 
     pub(super) fn witnesses(&self, k: u128) -> Vec<u128> {
@@ -240,55 +274,15 @@ impl Fleet {
 
     pub(super) fn tick(&mut self) {
         self.now = self.now + TICK;
-        let (now, mut frames) = (self.now, VecDeque::new());
-        for k in Vec::from_iter(self.nodes.keys().copied()) {
-            let node = self.nodes.get_mut(&k).unwrap();
-            if let Some((task, _)) = self.work.get(&k).copied().filter(|(_, at)| *at <= now) {
-                self.work.remove(&k);
-                let done = Report::StopDoneWith(self.result.clone());
-                for report in [Report::Begun, done] {
-                    let _ = node.report(now, task, report, &mut Euclidean);
+        self.script.work.retain(|k, (task, end)| {
+            if *end <= self.now {
+                let node = self.nodes.get_mut(k).unwrap();
+                for report in [Report::Begun, Report::StopDoneWith(self.script.result.clone())] {
+                    let _ = node.report(self.now, *task, report, &mut Euclidean);
                 }
             }
-            if node.poll_timeout().is_some_and(|at| at <= now) {
-                node.handle_timeout(now, &mut Euclidean);
-            }
-            self.perform(k, &mut frames);
-        }
-        while let Some((from, outgoing)) = frames.pop_front() {
-            let gets = |to: &u128| match outgoing.to {
-                Destination::Node(node) => node == id(*to),
-                Destination::Robots => *to < 100,
-                _ => true,
-            };
-            let linked = self
-                .nodes
-                .keys()
-                .copied()
-                .filter(|to| *to != from && (self.is_linked)(from, *to));
-            for to in Vec::from_iter(linked.filter(gets)) {
-                self.node(to)
-                    .handle_frame(now, id(from), &outgoing.frame, &mut Euclidean);
-                self.perform(to, &mut frames);
-            }
-            self.sent.push((from, outgoing));
-        }
-    }
-
-    fn perform(&mut self, k: u128, frames: &mut VecDeque<(u128, Outgoing)>) {
-        while let Some(output) = self.node(k).poll_output() {
-            match output {
-                Output::Store(entry) => self.journals.get_mut(&k).unwrap().1.push(entry.encode()),
-                Output::Send(outgoing) => frames.push_back((k, outgoing)),
-                Output::Event(event) => {
-                    if let Event::Start { task, .. } = &event {
-                        self.work
-                            .insert(k, (task.id(), self.now + Duration::from_secs(1)));
-                    }
-                    self.events.push((k, event));
-                }
-                _ => {}
-            }
-        }
+            *end > self.now
+        });
+        self.wake();
     }
 }

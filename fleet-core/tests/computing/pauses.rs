@@ -33,9 +33,9 @@ fn missed(fleet: &Fleet) -> Vec<Event> {
 
 /// The second witness is not called for ten seconds, and what is sent to it meanwhile is lost.
 fn pause(fleet: &mut Fleet) {
-    let paused = fleet.nodes.remove(1);
+    let paused = fleet.nodes.remove(&SECOND).unwrap();
     fleet.run(10.0);
-    fleet.nodes.insert(1, paused);
+    fleet.nodes.insert(SECOND, paused);
 }
 
 #[test]

@@ -24,7 +24,10 @@ fn a_witness_that_stood_still_accepts_no_task_in_its_first_call() {
     site.now = site.now + Duration::from_secs(10);
     let task = TaskSpec::new(task_id(1), vec![Stop::at(Place::at(0.0, 0.0))]);
     let now = site.now;
-    let taken = site.node(0).submit(now, Task::new(task).unwrap(), &mut Euclidean);
+    let taken = site
+        .node(0)
+        .turn(now, &mut Euclidean)
+        .submit(Task::new(task).unwrap());
     assert_eq!(taken, Err(SubmitError::NotReady));
     site.wait(1.0, |site| site.is_ready(0));
     site.submit(0, 1, 0.0, 1);

@@ -41,7 +41,10 @@ fn submit(site: &mut Site, release: i64, deadline: i64) {
     let mut spec = TaskSpec::new(task_id(1), vec![Stop::at(Place::at(1.0, 0.0))]);
     (spec.release, spec.deadline) = (Some(utc(site, release)), Some(utc(site, deadline)));
     let now = site.now;
-    let submitted = site.node(0).submit(now, Task::new(spec).unwrap(), &mut Euclidean);
+    let submitted = site
+        .node(0)
+        .turn(now, &mut Euclidean)
+        .submit(Task::new(spec).unwrap());
     submitted.unwrap();
 }
 

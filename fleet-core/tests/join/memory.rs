@@ -28,7 +28,7 @@ fn a_robot_that_people_halted_stands_still_also_when_it_was_let_in_again() {
     let mut site = Site::of(&config, 1);
     let (now, halted) = (site.now, robot(1, 0.0));
     let chief = site.node(0);
-    chief.halt(now, halted.id(), true, &mut Euclidean).unwrap();
+    chief.turn(now, &mut Euclidean).halt(halted.id(), true).unwrap();
     site.run(1.0);
     let memory: Vec<Vec<u8>> = site.node(1).memory().collect();
     site.kill(1);

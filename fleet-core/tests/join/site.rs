@@ -1,41 +1,41 @@
 //! Processes over a network without faults but those that a test asks for. Two of them may have one name.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 use std::time::Duration;
 
 use fleet_core::ledger::Phase;
 use fleet_core::message::KINDS;
 use fleet_core::output::Outside;
-use fleet_core::transport::Destination;
 use fleet_core::travel::Euclidean;
 use fleet_core::{
     Config, Event, Node, NodeId, Output, Place, Report, Robot, RobotId, RobotSpec, Stop, Task, TaskId,
     TaskSpec, Time, wire,
 };
 
+use crate::testbed::{Frame, Script, Testbed};
+
 pub(crate) const CHIEF: NodeId = NodeId::from_u128(1000);
 
-struct Process {
-    node: Node,
-    up: bool,
-    /// Nothing gets through to it, or from it.
-    cut: bool,
-    /// A program of the first version, which does not know introductions.
-    old: bool,
-    at_work: Option<TaskId>,
-}
+/// A process is known by its place: its number in the order of starting.
+pub(crate) type Site = Testbed<Processes>;
 
-pub(crate) struct Site {
-    pub(crate) now: Time,
-    processes: Vec<Process>,
+#[derive(Default)]
+pub(crate) struct Processes {
+    started: usize,
+    /// The nodes of killed processes, as they were at their end.
+    killed: BTreeMap<usize, Node>,
+    /// Nothing gets through to these, or from them.
+    cut: BTreeSet<usize>,
+    /// Programs of the first version, which do not know introductions.
+    old: BTreeSet<usize>,
+    at_work: BTreeMap<usize, TaskId>,
     /// Pairs of processes between which nothing gets through.
     parted: Vec<[usize; 2]>,
-    queue: VecDeque<(usize, Destination, Vec<u8>)>,
     /// The last frame of each kind that each process has sent.
     last: BTreeMap<(usize, &'static str), Vec<u8>>,
-    pub(crate) journals: BTreeMap<usize, Vec<Vec<u8>>>,
     pub(crate) told: Vec<(usize, Event)>,
-    /// Moments at which two processes were at one task.
+    /// Moments at which a process began a task that another one was at.
     pub(crate) doubles: Vec<(Time, TaskId)>,
 }
 
@@ -53,30 +53,55 @@ pub(crate) fn task_id(k: u128) -> TaskId {
     TaskId::from_u128(k)
 }
 
+fn kind(frame: &[u8]) -> Option<&'static str> {
+    wire::kind(frame).map(|kind| KINDS[kind])
+}
+
+impl Script for Processes {
+    type Key = usize;
+
+    fn observe(site: &mut Site, place: usize, output: &Output) {
+        let (now, all) = (site.now, &mut site.script);
+        match output {
+            Output::Send(outgoing) => {
+                if let Some(kind) = kind(&outgoing.frame) {
+                    all.last.insert((place, kind), outgoing.frame.to_vec());
+                }
+            }
+            Output::Event(event) => {
+                if matches!(event, Event::Start { .. } | Event::Stop { .. }) {
+                    all.at_work.remove(&place);
+                }
+                if let Event::Start { task, .. } = event {
+                    if all.at_work.values().any(|other| *other == task.id()) {
+                        all.doubles.push((now, task.id()));
+                    }
+                    all.at_work.insert(place, task.id());
+                }
+                all.told.push((place, event.clone()));
+            }
+            _ => {}
+        }
+    }
+
+    fn carry(&mut self, Frame { from, to, bytes }: Frame<usize>) -> Option<Arc<[u8]>> {
+        let is_unknown = self.old.contains(&to) && matches!(kind(&bytes), Some("introduction" | "recall"));
+        let is_cut = self.cut.contains(&from) || self.cut.contains(&to) || self.parted.contains(&[from, to]);
+        (!is_unknown && !is_cut).then_some(bytes)
+    }
+}
+
 impl Site {
     pub(crate) fn new() -> Self {
-        Site {
-            now: Time::from_secs(100),
-            processes: Vec::new(),
-            parted: Vec::new(),
-            queue: VecDeque::new(),
-            last: BTreeMap::new(),
-            journals: BTreeMap::new(),
-            told: Vec::new(),
-            doubles: Vec::new(),
-        }
+        Testbed::empty(Time::from_secs(100), Processes::default())
     }
 
     /// Starts a process; its place.
     pub(crate) fn start(&mut self, node: Node) -> usize {
-        self.processes.push(Process {
-            node,
-            up: true,
-            cut: false,
-            old: false,
-            at_work: None,
-        });
-        self.processes.len() - 1
+        let place = self.started;
+        self.started += 1;
+        self.nodes.insert(place, node);
+        place
     }
 
     /// Starts the witnesses of `config`, which have never worked before, and robots at 0, 10, 20 ... metres.
@@ -96,12 +121,22 @@ impl Site {
     }
 
     pub(crate) fn kill(&mut self, place: usize) {
-        self.processes[place].up = false;
-        self.processes[place].at_work = None;
+        self.script.killed.extend(self.nodes.remove_entry(&place));
+        self.at_work.remove(&place);
+    }
+
+    /// The node of a process, also if that was killed.
+    pub(crate) fn last_node(&mut self, place: usize) -> &mut Node {
+        let killed = self.script.killed.get_mut(&place);
+        killed.or(self.nodes.get_mut(&place)).unwrap()
     }
 
     pub(crate) fn cut(&mut self, place: usize, cut: bool) {
-        self.processes[place].cut = cut;
+        if cut {
+            self.cut.insert(place);
+        } else {
+            self.cut.remove(&place);
+        }
     }
 
     pub(crate) fn cut_between(&mut self, one: usize, other: usize) {
@@ -110,20 +145,16 @@ impl Site {
 
     /// From now on it is a program of the first version.
     pub(crate) fn is_old(&mut self, place: usize) {
-        self.processes[place].old = true;
-    }
-
-    pub(crate) fn node(&mut self, place: usize) -> &mut Node {
-        &mut self.processes[place].node
+        self.old.insert(place);
     }
 
     /// Whether the others have let it in.
     pub(crate) fn is_inside(&self, place: usize) -> bool {
-        self.processes[place].node.takes_part()
+        self.nodes[&place].takes_part()
     }
 
     pub(crate) fn is_ready(&self, place: usize) -> bool {
-        self.processes[place].node.is_ready()
+        self.nodes[&place].is_ready()
     }
 
     pub(crate) fn last_frame(&self, place: usize, kind: &'static str) -> Vec<u8> {
@@ -131,7 +162,7 @@ impl Site {
     }
 
     pub(crate) fn at_work(&self, place: usize) -> Option<TaskId> {
-        self.processes[place].at_work
+        self.at_work.get(&place).copied()
     }
 
     /// Submits a task of this many seconds of work at `x` metres.
@@ -139,18 +170,18 @@ impl Site {
         let stop = Stop::at(Place::at(x, 0.0)).lasting(Duration::from_secs(seconds));
         let task = Task::new(TaskSpec::new(task_id(k), vec![stop])).unwrap();
         let now = self.now;
-        self.node(at).submit(now, task, &mut Euclidean).unwrap();
+        self.node(at).turn(now, &mut Euclidean).submit(task).unwrap();
         self.settle();
     }
 
     pub(crate) fn phase(&self, at: usize, k: u128) -> Option<Phase> {
-        let record = self.processes[at].node.record(task_id(k))?;
+        let record = self.nodes[&at].record(task_id(k))?;
         Some(record.state.phase.clone())
     }
 
     /// A robot finishes the task that it is at.
     pub(crate) fn finish(&mut self, place: usize) {
-        let (now, task) = (self.now, self.processes[place].at_work.take().unwrap());
+        let (now, task) = (self.now, self.at_work.remove(&place).unwrap());
         for report in [Report::Begun, Report::StopDone] {
             self.node(place)
                 .report(now, task, report, &mut Euclidean)
@@ -164,13 +195,7 @@ impl Site {
         self.settle();
         while let Some(next) = self.next().filter(|next| *next <= end) {
             self.now = self.now.max(next);
-            for k in 0..self.processes.len() {
-                let (now, process) = (self.now, &mut self.processes[k]);
-                if process.up && process.node.poll_timeout().is_some_and(|at| at <= now) {
-                    process.node.handle_timeout(now, &mut Euclidean);
-                }
-            }
-            self.settle();
+            self.wake();
         }
         self.now = end;
     }
@@ -188,70 +213,7 @@ impl Site {
     }
 
     fn next(&self) -> Option<Time> {
-        let up = self.processes.iter().filter(|process| process.up);
-        up.filter_map(|process| process.node.poll_timeout()).min()
-    }
-
-    fn settle(&mut self) {
-        loop {
-            (0..self.processes.len()).for_each(|k| self.collect(k));
-            let Some((from, to, frame)) = self.queue.pop_front() else {
-                return;
-            };
-            if let Some(kind) = wire::kind(&frame) {
-                self.last.insert((from, KINDS[kind]), frame.clone());
-            }
-            for k in 0..self.processes.len() {
-                if self.hears(from, k, to, &frame) {
-                    let (id, now) = (self.processes[from].node.id(), self.now);
-                    let node = &mut self.processes[k].node;
-                    node.handle_frame(now, id, &frame, &mut Euclidean);
-                    self.collect(k);
-                }
-            }
-        }
-    }
-
-    fn hears(&self, from: usize, k: usize, to: Destination, frame: &[u8]) -> bool {
-        let (sender, process) = (&self.processes[from], &self.processes[k]);
-        let is_meant = match to {
-            Destination::Node(node) => process.node.id() == node,
-            Destination::Robots => process.node.body().is_some(),
-            _ => true,
-        };
-        let kind = wire::kind(frame).map(|kind| KINDS[kind]);
-        let unknown = process.old && matches!(kind, Some("introduction" | "recall"));
-        let linked = process.up && !process.cut && !sender.cut && !self.parted.contains(&[from, k]);
-        // A transport does not give a node what is from its own name.
-        is_meant && linked && !unknown && process.node.id() != sender.node.id()
-    }
-
-    fn collect(&mut self, k: usize) {
-        if !self.processes[k].up {
-            return;
-        }
-        while let Some(output) = self.processes[k].node.poll_output() {
-            match output {
-                Output::Store(entry) => self.journals.entry(k).or_default().push(entry.encode()),
-                Output::Send(outgoing) => self.queue.push_back((k, outgoing.to, outgoing.frame.to_vec())),
-                Output::Event(event) => {
-                    match &event {
-                        Event::Start { task, .. } => self.processes[k].at_work = Some(task.id()),
-                        Event::Stop { .. } => self.processes[k].at_work = None,
-                        _ => {}
-                    }
-                    self.told.push((k, event));
-                }
-                _ => {}
-            }
-        }
-        let mut at_work: Vec<TaskId> = self.processes.iter().filter_map(|one| one.at_work).collect();
-        at_work.sort();
-        for pair in at_work.windows(2) {
-            if pair[0] == pair[1] {
-                self.doubles.push((self.now, pair[0]));
-            }
-        }
+        self.nodes.values().filter_map(Node::poll_timeout).min()
     }
 
     /// Why a process was kept out, each time.

@@ -42,7 +42,7 @@ impl Works {
     }
 
     fn node(&mut self, k: usize) -> &mut Node {
-        self.site.node(self.witnesses[k].0)
+        self.site.last_node(self.witnesses[k].0)
     }
 
     fn stop(&mut self, k: usize) {
@@ -97,7 +97,10 @@ impl Works {
 
     fn cancel(&mut self, k: usize, task: u128) {
         let now = self.site.now;
-        self.node(k).cancel(now, task_id(task), &mut Euclidean).unwrap();
+        self.node(k)
+            .turn(now, &mut Euclidean)
+            .cancel(task_id(task))
+            .unwrap();
         self.site.run(1.0);
     }
 
@@ -194,7 +197,7 @@ fn a_journal_gets_no_new_kind_of_entry_in_its_first_minutes() {
     let mut site = Site::of(&config(3), 0);
     site.submit(0, 1, 5.0, 1);
     let now = site.now;
-    site.node(0).cancel(now, task_id(1), &mut Euclidean).unwrap();
+    site.node(0).turn(now, &mut Euclidean).cancel(task_id(1)).unwrap();
     let is_new = |entry: &Vec<u8>| matches!(Entry::decode(entry), Ok(Entry::Uptime(_)));
     site.run(1_200.0);
     assert!(!site.node(0).memory().any(|entry| is_new(&entry)) && !site.journals[&0].iter().any(is_new));
@@ -382,7 +385,8 @@ fn commitments_after_a_return() -> usize {
         );
         works
             .node(1)
-            .submit(now, Task::new(content).unwrap(), &mut Euclidean)
+            .turn(now, &mut Euclidean)
+            .submit(Task::new(content).unwrap())
             .unwrap();
         works
             .site

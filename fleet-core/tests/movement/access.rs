@@ -321,7 +321,8 @@ fn a_team_is_refused_whose_robots_would_stand_on_one_vertex() {
         let results = [(1, 2, (1, 1)), (2, 1, second)].map(|(id, fellow, at)| {
             let mut spec = errand(id, at);
             spec.team = vec![TaskId::from_u128(fellow)];
-            node.submit(sim.now(), Task::new(spec).unwrap(), &mut Euclidean)
+            node.turn(sim.now(), &mut Euclidean)
+                .submit(Task::new(spec).unwrap())
                 .err()
         });
         let refusal = is_refused.then_some(SubmitError::TeamTooNear(TaskId::from_u128(1)));

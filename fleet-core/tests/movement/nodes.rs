@@ -1,12 +1,14 @@
 //! Witnesses with traffic control, and nodes that do not fit them.
 
+use std::time::Duration;
+
 use fleet_core::movement::{FloorError, FloorOrder, Roadmap, Rules};
 use fleet_core::node::Replay;
 use fleet_core::output::Outside;
 use fleet_core::travel::GridMap;
-use fleet_core::{
-    Config, Driver, Euclidean, Event, MemoryNetwork, Node, NodeId, Place, Robot, RobotId, RobotSpec, Time,
-};
+use fleet_core::{Config, Euclidean, Event, Node, NodeId, Place, Robot, RobotId, RobotSpec, Time};
+
+use crate::testbed::Testbed;
 
 fn rules(tolerance: f64) -> Rules {
     let grid = GridMap::from_fn(3, 3, |_| true).unwrap();
@@ -15,22 +17,10 @@ fn rules(tolerance: f64) -> Rules {
 
 /// Runs the nodes for half a minute. Returns them, and all their events.
 fn run(nodes: Vec<Node>) -> (Vec<Node>, Vec<Event>) {
-    let (network, mut events) = (MemoryNetwork::new(), Vec::new());
-    let driver = |node: Node| {
-        let transport = network.join(node.id());
-        Driver::new(node, transport)
-    };
-    let mut drivers: Vec<_> = nodes.into_iter().map(driver).collect();
-    for tick in 0..600 {
-        for driver in &mut drivers {
-            driver.step(Time::from_micros(tick * 50_000), &mut Euclidean);
-            events.extend(std::iter::from_fn(|| driver.next_event()));
-        }
-    }
-    (
-        drivers.iter().map(|driver| driver.node().clone()).collect(),
-        events,
-    )
+    let mut bed = Testbed::lossless(nodes);
+    (1..600).for_each(|_| bed.advance(Duration::from_millis(50)));
+    let events = bed.script.events.into_iter().map(|(_, event)| event);
+    (bed.nodes.into_values().collect(), events.collect())
 }
 
 #[test]
@@ -47,7 +37,7 @@ fn a_robot_with_a_loop_of_its_own_is_refused_by_name_and_that_replays() {
     let now = Time::from_secs(30);
     assert_eq!(nodes[0].floor(now).unwrap().refused, [robot]);
     assert!(!events.iter().any(|event| matches!(event, Event::Document { .. })));
-    let order = nodes[1].order_floor(now, FloorOrder::Start, &mut Euclidean);
+    let order = nodes[1].turn(now, &mut Euclidean).order_floor(FloorOrder::Start);
     assert_eq!(order, Err(FloorError::NoControl));
 
     let recording = nodes[0].take_recording().unwrap();

@@ -1,10 +1,9 @@
 //! Names, actions and results: how they reach witnesses and robots, also beside nodes of earlier builds.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::sync::Arc;
 use std::time::Duration;
 
 use fleet_core::ledger::Entry;
-use fleet_core::transport::Destination;
 use fleet_core::travel::Euclidean;
 use fleet_core::{
     Ability, Action, Config, Event, Node, NodeId, Output, Phase, Place, Report, Robot, Stop, Strategy,
@@ -13,6 +12,7 @@ use fleet_core::{
 
 use crate::node::fleet::{robot, robot_id, task_id};
 use crate::node::witnesses::{settings, witness};
+use crate::testbed::{Frame, Script, Testbed};
 
 const STRATEGIES: [Strategy; 3] = [Strategy::Centralized, Strategy::Distributed, Strategy::Hybrid];
 /// The kind of a frame with details.
@@ -25,15 +25,13 @@ const PICKER: u128 = 2;
 type Lose = Box<dyn FnMut(NodeId, NodeId, &[u8]) -> bool>;
 
 /// Witnesses and two robots that pass on frames as they are. A robot does each task at once.
-struct Site {
-    now: Time,
+type Site = Testbed<Rig>;
+
+struct Rig {
     config: Config,
-    nodes: BTreeMap<NodeId, Node>,
-    journals: BTreeMap<NodeId, Vec<Vec<u8>>>,
     /// Like earlier builds, these nodes drop frames with details, and read the fallbacks.
     earlier: Vec<NodeId>,
     lose: Lose,
-    queue: VecDeque<(NodeId, NodeId, Vec<u8>)>,
     /// Which robot was told to do what.
     started: Vec<(NodeId, Task)>,
     /// At each word that a task is accepted: how many journals had it with its name.
@@ -63,6 +61,29 @@ fn results(node: &Node, task: TaskId) -> Vec<String> {
         .collect()
 }
 
+impl Script for Rig {
+    type Key = NodeId;
+
+    fn observe(site: &mut Site, id: NodeId, output: &Output) {
+        match output {
+            Output::Send(outgoing) => assert!(outgoing.frame.len() <= site.config.limits.frame),
+            Output::Event(event) => site.obey(id, event),
+            _ => {}
+        }
+    }
+
+    fn carry(&mut self, Frame { from, to, bytes }: Frame<NodeId>) -> Option<Arc<[u8]>> {
+        let is_earlier = self.earlier.contains(&to);
+        if (self.lose)(from, to, &bytes) || (is_earlier && bytes[1] == DETAILED) {
+            None
+        } else if is_earlier {
+            Some(wire::encode(&wire::decode(&bytes, usize::MAX).unwrap()).into())
+        } else {
+            Some(bytes)
+        }
+    }
+}
+
 impl Site {
     fn new(witnesses: u128, strategy: Strategy) -> Self {
         let config = Config {
@@ -77,25 +98,24 @@ impl Site {
             .witnesses
             .iter()
             .map(|id| Node::coordinator(config.clone(), *id, 1).unwrap());
-        let mut site = Site {
-            now: Time::from_secs(100),
-            nodes: witnesses.chain(robots).map(|node| (node.id(), node)).collect(),
+        let nodes = witnesses.chain(robots).map(|node| (node.id(), node)).collect();
+        let rig = Rig {
             config,
-            journals: BTreeMap::new(),
             earlier: Vec::new(),
             lose: Box::new(|_, _, _| false),
-            queue: VecDeque::new(),
             started: Vec::new(),
             accepted: Vec::new(),
             done: Vec::new(),
         };
+        let mut site = Testbed::empty(Time::from_secs(100), rig);
+        site.nodes = nodes;
         site.run(5);
         site
     }
 
     fn submit(&mut self, at: u128, task: Task) -> Result<(), SubmitError> {
         let node = self.nodes.get_mut(&witness(at)).unwrap();
-        node.submit(self.now, task, &mut Euclidean)
+        node.turn(self.now, &mut Euclidean).submit(task)
     }
 
     fn restart(&mut self, k: u128, boot: u32, journal: Vec<Vec<u8>>) {
@@ -113,60 +133,14 @@ impl Site {
     }
 
     fn run(&mut self, seconds: u32) {
-        for _ in 0..seconds * 20 {
-            self.now = self.now + Duration::from_millis(50);
-            for id in Vec::from_iter(self.nodes.keys().copied()) {
-                self.nodes
-                    .get_mut(&id)
-                    .unwrap()
-                    .handle_timeout(self.now, &mut Euclidean);
-                self.collect(id);
-            }
-            while let Some((from, to, frame)) = self.queue.pop_front() {
-                self.deliver(from, to, frame);
-            }
-        }
-    }
-
-    fn deliver(&mut self, from: NodeId, to: NodeId, mut frame: Vec<u8>) {
-        let is_earlier = self.earlier.contains(&to);
-        if (self.lose)(from, to, &frame) || (is_earlier && frame[1] == DETAILED) {
-            return;
-        }
-        if is_earlier {
-            frame = wire::encode(&wire::decode(&frame, usize::MAX).unwrap());
-        }
-        let node = self.nodes.get_mut(&to).unwrap();
-        node.handle_frame(self.now, from, &frame, &mut Euclidean);
-        self.collect(to);
-    }
-
-    fn collect(&mut self, id: NodeId) {
-        while let Some(output) = self.nodes.get_mut(&id).unwrap().poll_output() {
-            match output {
-                Output::Store(entry) => self.journals.entry(id).or_default().push(entry.encode()),
-                Output::Send(outgoing) => {
-                    assert!(outgoing.frame.len() <= self.config.limits.frame);
-                    let hears = |node: &&Node| match outgoing.to {
-                        Destination::Node(to) => node.id() == to,
-                        Destination::Near => node.id() != id,
-                        _ => node.body().is_some(),
-                    };
-                    let hearers = self.nodes.values().filter(hears);
-                    self.queue
-                        .extend(hearers.map(|node| (id, node.id(), outgoing.frame.to_vec())));
-                }
-                Output::Event(event) => self.obey(id, &event),
-                _ => {}
-            }
-        }
+        (0..seconds * 20).for_each(|_| self.advance(Duration::from_millis(50)));
     }
 
     fn obey(&mut self, id: NodeId, event: &Event) {
         let node = self.nodes.get_mut(&id).unwrap();
         match event {
             Event::Start { task, .. } => {
-                self.started.push((id, (**task).clone()));
+                self.script.started.push((id, (**task).clone()));
                 for stop in 0..task.stops().len() {
                     let result = task.action(stop).map(ToString::to_string);
                     for report in [
@@ -180,23 +154,21 @@ impl Site {
             Event::Accepted(task) => {
                 let is_named = |entry: &Vec<u8>| matches!(Entry::decode(entry), Ok(Entry::Record(record)) if record.task.id() == *task && record.task.name().is_some());
                 let journals = self.journals.values();
-                self.accepted
+                self.script
+                    .accepted
                     .push(journals.filter(|journal| journal.iter().any(is_named)).count());
             }
             Event::Task {
                 task,
                 phase: Phase::Done,
                 ..
-            } => self.done.push(results(node, *task)),
+            } => self.script.done.push(results(node, *task)),
             _ => {}
         }
     }
 
     fn set_taking(&mut self, take: bool) {
-        self.nodes
-            .get_mut(&robot_id(PICKER).node())
-            .unwrap()
-            .take_tasks(take);
+        self.node(robot_id(PICKER).node()).take_tasks(take);
     }
 
     #[track_caller]

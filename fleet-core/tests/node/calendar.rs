@@ -47,7 +47,7 @@ fn a_node_that_knows_the_time_has_nothing_to_say() {
     let mut fleet = Fleet::of([robot(1, 0.0)]);
     let now = fleet.now;
     assert_eq!(fleet.chief().utc(now), None);
-    for node in &mut fleet.nodes {
+    for node in fleet.nodes.values_mut() {
         node.set_utc(now, TODAY);
         assert_eq!(node.utc(now), Some(TODAY));
     }

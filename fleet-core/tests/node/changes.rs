@@ -11,12 +11,11 @@ use fleet_core::{
 use crate::node::fleet::{CHIEF, Fleet, robot, robot_id, task, task_id};
 
 fn change(fleet: &mut Fleet, at: NodeId, change: TaskChange) -> Result<Arc<Task>, ChangeError> {
-    let node = fleet.nodes.iter_mut().find(|node| node.id() == at).unwrap();
-    let id = node.change_task(fleet.now, task_id(1), change, &mut Euclidean)?;
-    let outcome = |fleet: &Fleet| {
-        let node = fleet.nodes.iter().find(|node| node.id() == at);
-        node.unwrap().change_outcome(id)
-    };
+    let node = fleet.nodes.get_mut(&at).unwrap();
+    let id = node
+        .turn(fleet.now, &mut Euclidean)
+        .change_task(task_id(1), change)?;
+    let outcome = |fleet: &Fleet| fleet.nodes[&at].change_outcome(id);
     fleet.wait(15.0, |fleet| outcome(fleet).is_some());
     outcome(fleet).unwrap()
 }
@@ -107,8 +106,7 @@ fn a_task_that_a_robot_has_done_unheard_is_not_changed() {
     fleet.wait(30.0, |fleet| fleet.permit_of(2, 1));
     for id in fleet.config.witnesses.clone() {
         // The journal is compacted first.
-        let node = fleet.nodes.iter().find(|node| node.id() == id).unwrap();
-        let memory = node.memory().collect();
+        let memory = fleet.nodes[&id].memory().collect();
         fleet.journals.insert(id, memory);
         fleet.restart(id, true);
     }

@@ -10,7 +10,7 @@ use crate::node::fleet::{CHIEF, Fleet, robot, task, task_id};
 
 fn refused(fleet: &mut Fleet, spec: TaskSpec, travel: &mut dyn Travel) -> SubmitError {
     let (now, task) = (fleet.now, Task::new(spec).unwrap());
-    fleet.chief().submit(now, task, travel).unwrap_err()
+    fleet.chief().turn(now, travel).submit(task).unwrap_err()
 }
 
 #[test]
@@ -87,11 +87,11 @@ fn commands_on_the_wrong_kind_of_node_are_errors() {
     let (now, some) = (fleet.now, Task::new(task(1, 0.0)).unwrap());
     let node = fleet.robot(1);
     assert_eq!(
-        node.submit(now, some, &mut Euclidean),
+        node.turn(now, &mut Euclidean).submit(some),
         Err(SubmitError::NotCoordinator)
     );
     assert_eq!(
-        node.cancel(now, task_id(1), &mut Euclidean),
+        node.turn(now, &mut Euclidean).cancel(task_id(1)),
         Err(SubmitError::NotCoordinator)
     );
     assert_eq!((node.record(task_id(1)), node.records().count()), (None, 0));
@@ -105,7 +105,7 @@ fn commands_on_the_wrong_kind_of_node_are_errors() {
     );
     assert_eq!((chief.body(), chief.permit(task_id(1), now)), (None, None));
     assert_eq!(
-        chief.cancel(now, task_id(9), &mut Euclidean),
+        chief.turn(now, &mut Euclidean).cancel(task_id(9)),
         Err(SubmitError::Unknown(task_id(9)))
     );
 }
@@ -136,10 +136,14 @@ fn a_coordinator_must_be_a_witness_and_a_robot_may_be() {
     let now = Time::ZERO;
     let mut alone = Node::robot(own, body(), 1).unwrap();
     assert_eq!(
-        alone.submit(now, Task::new(task(1, 0.0)).unwrap(), &mut Euclidean),
+        alone
+            .turn(now, &mut Euclidean)
+            .submit(Task::new(task(1, 0.0)).unwrap()),
         Ok(())
     );
     let mut led = Node::robot(Config::new(CHIEF), body(), 1).unwrap();
-    let refused = led.submit(now, Task::new(task(1, 0.0)).unwrap(), &mut Euclidean);
+    let refused = led
+        .turn(now, &mut Euclidean)
+        .submit(Task::new(task(1, 0.0)).unwrap());
     assert_eq!(refused, Err(SubmitError::NotCoordinator));
 }

@@ -22,7 +22,8 @@ fn begin(fleet: &mut Fleet, subjects: &[Subject]) -> ConfirmationId {
     let now = fleet.now;
     fleet
         .chief()
-        .confirm_orders(now, subjects, &mut Euclidean)
+        .turn(now, &mut Euclidean)
+        .confirm_orders(subjects)
         .unwrap()
 }
 
@@ -36,7 +37,7 @@ fn confirm_and_fail(fleet: &mut Fleet, subjects: &[Subject]) {
         let is_extension = crate::node::fleet::name(message) == "release";
         (from == CHIEF || to == CHIEF) && !(is_extension && [from, to].contains(&witness(1)))
     });
-    fleet.halt(1.0, |fleet| fleet.nodes[0].confirmation(id) == Some(true));
+    fleet.halt(1.0, |fleet| fleet.first().confirmation(id) == Some(true));
     fleet.crash(CHIEF);
     fleet.restart(witness(1), true);
     fleet.run(20.0);
@@ -72,7 +73,10 @@ fn confirmed_orders_outlast_their_witness() {
 fn the_next_leader_reopens_a_task_whose_reopening_was_confirmed() {
     let mut fleet = with_a_lone_leader();
     let now = fleet.now;
-    assert_eq!(fleet.chief().reopen(now, task_id(1), &mut Euclidean), Ok(true));
+    assert_eq!(
+        fleet.chief().turn(now, &mut Euclidean).reopen(task_id(1)),
+        Ok(true)
+    );
     confirm_and_fail(&mut fleet, &[Subject::Task(task_id(1))]);
     assert_eq!((fleet.owner(1), fleet.phase(1)), (Some(2), Phase::Held));
 }
@@ -87,6 +91,6 @@ fn a_witness_gives_up_without_a_majority_that_has_its_memory() {
     fleet.run(15.0);
     assert_eq!(fleet.chief().confirmation(id), Some(false));
     let now = fleet.now;
-    let at_a_robot = fleet.robot(2).confirm_orders(now, &[], &mut Euclidean);
+    let at_a_robot = fleet.robot(2).turn(now, &mut Euclidean).confirm_orders(&[]);
     assert_eq!(at_a_robot, Err(SubmitError::NotCoordinator));
 }

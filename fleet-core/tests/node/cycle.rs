@@ -145,7 +145,7 @@ fn said(fleet: &Fleet, kind: fn(&Message) -> bool) -> bool {
 }
 
 const MOMENTS: [(&str, Moment); 7] = [
-    ("submitted", |fleet| !fleet.queue.is_empty()),
+    ("submitted", Fleet::has_mail),
     ("announced", |fleet| fleet.count("announce") > 0),
     ("bids in", |fleet| fleet.count("bids") == 2),
     ("awarded", |fleet| fleet.count("award") > 0),
@@ -218,10 +218,9 @@ fn a_task_is_called_off_though_the_node_that_took_the_order_dies_at_once() {
             }
             fleet.hands.clear();
             let now = fleet.now;
-            let cancelled = fleet.node(taker).cancel(now, task_id(1), &mut Euclidean);
+            let cancelled = fleet.node(taker).turn(now, &mut Euclidean).cancel(task_id(1));
             assert_eq!(cancelled, Ok(true));
-            let place = fleet.nodes.iter().position(|node| node.id() == taker).unwrap();
-            fleet.collect(place); // it says what it has to say, and is gone
+            fleet.perform(taker); // it says what it has to say, and is gone
             fleet.crash(taker);
             ends_cancelled(&mut fleet, &format!("{name} at {taker:?}"));
         }

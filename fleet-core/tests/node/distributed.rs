@@ -108,7 +108,11 @@ fn of_a_lost_owner_a_person_is_told_though_all_witnesses_forgot_it_and_only_robo
     fleet.wait(20.0, |fleet| !fleet.news(told).is_empty());
     fleet.work_by_themselves(1.0);
     let now = fleet.now;
-    fleet.chief().reopen(now, task_id(1), &mut Euclidean).unwrap();
+    fleet
+        .chief()
+        .turn(now, &mut Euclidean)
+        .reopen(task_id(1))
+        .unwrap();
     fleet.wait(20.0, |fleet| fleet.is_over(1));
     assert_eq!(fleet.done, [(1, 2)]);
 }
@@ -174,7 +178,7 @@ fn a_robot_out_of_service_chooses_nothing() {
     let mut fleet = Fleet::with(choosing(1), [robot(1, 0.0), robot(2, 50.0)]);
     let now = fleet.now;
     let order = |fleet: &mut Fleet, drain| {
-        let drained = fleet.chief().drain(now, robot_id(1), drain, &mut Euclidean);
+        let drained = fleet.chief().turn(now, &mut Euclidean).drain(robot_id(1), drain);
         drained.unwrap();
         fleet.run(1.5);
     };

@@ -82,7 +82,7 @@ fn a_healthy_fleet_drops_nothing() {
         fleet.work_by_themselves(1.0);
         (1..=5).for_each(|k| fleet.submit(crate::node::fleet::task(k, k as f64)));
         fleet.run(30.0);
-        for node in &fleet.nodes {
+        for node in fleet.nodes.values() {
             assert_eq!(
                 node.drops().count(),
                 0,

@@ -140,7 +140,11 @@ fn a_cancel_during_an_auction_does_not_kill_the_next_task() {
         fleet.halt(1.0, moment);
         let now = fleet.now;
         let travel = &mut fleet_core::travel::Euclidean;
-        assert_eq!(fleet.chief().cancel(now, task_id(1), travel), Ok(true), "{name}");
+        assert_eq!(
+            fleet.chief().turn(now, travel).cancel(task_id(1)),
+            Ok(true),
+            "{name}"
+        );
         fleet.submit_only(CHIEF, task(2, 10.0)).unwrap();
         fleet.wait(2.0, |fleet| fleet.owner(2) == Some(1));
         say_again(&mut fleet, robot_id(1).node(), |message| {

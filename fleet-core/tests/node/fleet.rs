@@ -1,12 +1,12 @@
 //! Witnesses and some robots, driven by hand through virtual time over a network that loses what a test says.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use fleet_core::ledger::{Phase, TaskState};
 use fleet_core::message::Message;
 use fleet_core::output::StopReason;
-use fleet_core::transport::Destination;
+use fleet_core::transport::{Destination, Outgoing};
 use fleet_core::travel::Euclidean;
 use fleet_core::{
     Config, Epoch, Event, Node, NodeId, Output, Place, Report, Robot, RobotId, RobotSpec, Stop, Task, TaskId,
@@ -14,6 +14,7 @@ use fleet_core::{
 };
 
 use crate::node::witnesses::Hand;
+use crate::testbed::{Frame, Script, Testbed};
 
 /// The first witness, and often the only one.
 pub(crate) const CHIEF: NodeId = NodeId::from_u128(1000);
@@ -25,13 +26,11 @@ const EXTENSIONS: [u8; 10] = [65, 68, 74, 75, 76, 77, 78, 79, 80, 89];
 /// A message on its way: from, to, what.
 pub(crate) type Lose = Box<dyn FnMut(NodeId, NodeId, &Message) -> bool>;
 
-pub(crate) struct Fleet {
-    pub(crate) now: Time,
+pub(crate) type Fleet = Testbed<Rig>;
+
+pub(crate) struct Rig {
     pub(crate) config: Config,
-    /// Those that are up: witnesses first, in the order of the settings.
-    pub(crate) nodes: Vec<Node>,
-    /// What each witness has written down, and its restart count.
-    pub(crate) journals: BTreeMap<NodeId, Vec<Vec<u8>>>,
+    /// The restart count of each witness.
     pub(crate) boots: BTreeMap<NodeId, u32>,
     /// In how many journals a task was at each word that it is accepted.
     pub(crate) accepted: Vec<(u128, usize)>,
@@ -43,9 +42,6 @@ pub(crate) struct Fleet {
     pub(crate) begun: Vec<(Time, u128, u128)>,
     /// Tasks that never two robots may act on at a time: looked at after everything that happens.
     pub(crate) exclusive: Vec<u128>,
-    pub(crate) queue: VecDeque<(NodeId, NodeId, Message)>,
-    /// The frames of those kinds that are on their way.
-    extensions: VecDeque<(NodeId, NodeId, std::sync::Arc<[u8]>)>,
     /// Whether a message gets lost.
     pub(crate) lose: Lose,
     /// Every message with its addressee, lost ones included: for saying them again much later.
@@ -75,6 +71,66 @@ pub(crate) fn task(k: u128, x: f64) -> TaskSpec {
     TaskSpec::new(task_id(k), vec![stop])
 }
 
+/// Whether a frame holds a `Message`, which those of the kinds in [`EXTENSIONS`] do not.
+pub(crate) fn is_message(bytes: &[u8]) -> bool {
+    !EXTENSIONS.contains(&bytes[1])
+}
+
+impl Script for Rig {
+    type Key = NodeId;
+
+    fn observe(fleet: &mut Fleet, at: NodeId, output: &Output) {
+        match output {
+            Output::Event(event) => {
+                fleet.note(at, event);
+                fleet.script.told.push((fleet.now, at, event.clone()));
+            }
+            Output::Send(outgoing) if is_message(&outgoing.frame) => {
+                let message = wire::decode(&outgoing.frame, fleet.config.limits.frame).unwrap();
+                fleet.said.push((at, message));
+                // The testbed posts only to nodes that are up, but tests also check what is sent to the dead.
+                if let Destination::Node(to) = outgoing.to
+                    && !fleet.nodes.contains_key(&to)
+                {
+                    Rig::post(fleet, at, to, outgoing);
+                }
+            }
+            _ => {}
+        }
+    }
+
+    /// S1: never two robots at one of the tasks that are to be watched.
+    fn check(fleet: &Fleet) {
+        for k in &fleet.exclusive {
+            let actors = fleet.actors(*k);
+            assert!(actors.len() <= 1, "{:?}: task {k} has {actors:?}", fleet.now);
+        }
+    }
+
+    fn id(_: &Fleet, of: NodeId) -> NodeId {
+        of
+    }
+
+    /// Frames are lost when they are sent, so a test can cut a link behind those that are on their way.
+    fn post(fleet: &mut Fleet, from: NodeId, to: NodeId, outgoing: &Outgoing) {
+        let bytes = outgoing.frame.clone();
+        if is_message(&bytes) {
+            let message = wire::decode(&bytes, fleet.config.limits.frame).unwrap();
+            if !(fleet.script.lose)(from, to, &message) {
+                let bytes = wire::encode(&message).into();
+                fleet.frames.push_back(Frame { from, to, bytes });
+            }
+            fleet.sent.push((from, to, message));
+        } else if outgoing.to == Destination::Node(to)
+            && !(fleet.script.lose)(from, to, &Message::Release(Vec::new()))
+        {
+            // Any other frame is lost if an empty release would be, and otherwise overtakes all messages.
+            let place = fleet.frames.partition_point(|frame| !is_message(&frame.bytes));
+            fleet.frames.insert(place, Frame { from, to, bytes });
+        }
+    }
+}
+
 impl Fleet {
     /// Robots that have reported, since their first start, and nothing to do. Time enough has passed for it to be all of them.
     pub(crate) fn of(robots: impl IntoIterator<Item = RobotSpec>) -> Self {
@@ -82,11 +138,9 @@ impl Fleet {
     }
 
     pub(crate) fn with(config: Config, robots: impl IntoIterator<Item = RobotSpec>) -> Self {
-        let witness = |id: &NodeId| Node::coordinator(config.clone(), *id, 1).unwrap();
-        let mut fleet = Fleet {
-            now: Time::from_secs(100),
-            nodes: config.witnesses.iter().map(witness).collect(),
-            journals: BTreeMap::new(),
+        let witness = |id: &NodeId| (*id, Node::coordinator(config.clone(), *id, 1).unwrap());
+        let nodes = config.witnesses.iter().map(witness).collect();
+        let rig = Rig {
             boots: config.witnesses.iter().map(|id| (*id, 1)).collect(),
             accepted: Vec::new(),
             pace: None,
@@ -95,13 +149,13 @@ impl Fleet {
             begun: Vec::new(),
             exclusive: Vec::new(),
             config,
-            queue: VecDeque::new(),
-            extensions: VecDeque::new(),
             lose: Box::new(|_, _, _| false),
             sent: Vec::new(),
             said: Vec::new(),
             told: Vec::new(),
         };
+        let mut fleet = Testbed::empty(Time::from_secs(100), rig);
+        fleet.nodes = nodes;
         robots.into_iter().for_each(|spec| fleet.join(spec, 1));
         fleet.run(2.0);
         fleet.said.clear();
@@ -112,18 +166,17 @@ impl Fleet {
     /// A robot with the restart count `boot`, in the place of what it was before.
     pub(crate) fn join(&mut self, spec: RobotSpec, boot: u32) {
         let node = Node::robot(self.config.clone(), Robot::new(spec).unwrap(), boot).unwrap();
-        self.nodes.retain(|former| former.id() != node.id());
-        self.nodes.push(node);
+        self.nodes.insert(node.id(), node);
         self.settle();
     }
 
     /// Another coordinator without memory, with the restart count `boot`.
     pub(crate) fn replace_chief(&mut self, boot: u32) {
-        self.nodes[0] = Node::coordinator(self.config.clone(), CHIEF, boot).unwrap();
+        *self.chief() = Node::coordinator(self.config.clone(), CHIEF, boot).unwrap();
     }
 
     pub(crate) fn leave(&mut self, k: u128) {
-        self.nodes.retain(|node| node.id() != robot_id(k).node());
+        self.nodes.remove(&robot_id(k).node());
     }
 
     pub(crate) fn chief(&mut self) -> &mut Node {
@@ -134,9 +187,13 @@ impl Fleet {
         self.node(robot_id(k).node())
     }
 
-    /// A node that is up.
-    pub(crate) fn node(&mut self, id: NodeId) -> &mut Node {
-        self.nodes.iter_mut().find(|node| node.id() == id).unwrap()
+    /// The first of the witnesses that are up.
+    pub(crate) fn first(&self) -> &Node {
+        self.config
+            .witnesses
+            .iter()
+            .find_map(|id| self.nodes.get(id))
+            .unwrap()
     }
 
     /// Loses nothing any more.
@@ -160,23 +217,15 @@ impl Fleet {
         });
     }
 
-    /// Delivers everything, and what follows from it, at this moment.
-    pub(crate) fn settle(&mut self) {
-        while self.step() {}
+    /// Delivers one frame; `false` if there is none.
+    pub(crate) fn step(&mut self) -> bool {
+        self.perform_all();
+        self.deliver_next(|fleet, frame| _ = fleet.receive(frame.from, frame.to, &frame.bytes))
     }
 
-    /// Delivers one message; `false` if there is none.
-    pub(crate) fn step(&mut self) -> bool {
-        (0..self.nodes.len()).for_each(|k| self.collect(k));
-        if let Some((from, to, frame)) = self.extensions.pop_front() {
-            self.deliver_frame(from, to, &frame);
-            return true;
-        }
-        let Some((from, to, message)) = self.queue.pop_front() else {
-            return false;
-        };
-        self.deliver(from, to, &message);
-        true
+    /// Whether any message is on its way.
+    pub(crate) fn has_mail(&self) -> bool {
+        self.frames.iter().any(|frame| is_message(&frame.bytes))
     }
 
     /// Hands a message to a node, whoever may have said it when.
@@ -186,57 +235,9 @@ impl Fleet {
 
     /// Hands bytes to a node, whatever they may be.
     pub(crate) fn deliver_frame(&mut self, from: NodeId, to: NodeId, frame: &[u8]) {
-        let now = self.now;
-        if let Some(k) = self.nodes.iter().position(|node| node.id() == to) {
-            self.nodes[k].handle_frame(now, from, frame, &mut Euclidean);
-            self.collect(k);
-        }
-    }
-
-    pub(crate) fn collect(&mut self, k: usize) {
-        let from = self.nodes[k].id();
-        while let Some(output) = self.nodes[k].poll_output() {
-            match output {
-                Output::Store(entry) => self.journals.entry(from).or_default().push(entry.encode()),
-                Output::Event(event) => {
-                    self.note(from, &event);
-                    self.told.push((self.now, from, event));
-                }
-                // Such a frame holds no `Message`. It is lost if an empty release would be.
-                Output::Send(outgoing) if EXTENSIONS.contains(&outgoing.frame[1]) => {
-                    if let Destination::Node(to) = outgoing.to
-                        && !(self.lose)(from, to, &Message::Release(Vec::new()))
-                    {
-                        self.extensions.push_back((from, to, outgoing.frame));
-                    }
-                }
-                Output::Send(outgoing) => {
-                    let message = wire::decode(&outgoing.frame, self.config.limits.frame).unwrap();
-                    self.post(from, outgoing.to, &message);
-                    self.said.push((from, message));
-                }
-                _ => {}
-            }
-        }
-        self.check_actors();
-    }
-
-    fn post(&mut self, from: NodeId, to: Destination, message: &Message) {
-        let robots = self.nodes.iter().filter(|node| node.body().is_some());
-        let robots = robots.map(Node::id);
-        let to: Vec<NodeId> = match to {
-            Destination::Node(node) => vec![node],
-            Destination::Near => {
-                let others = self.nodes.iter().map(Node::id);
-                others.filter(|node| *node != from).collect()
-            }
-            _ => robots.collect(),
-        };
-        for to in to {
-            self.sent.push((from, to, message.clone()));
-            if !(self.lose)(from, to, message) {
-                self.queue.push_back((from, to, message.clone()));
-            }
+        if self.nodes.contains_key(&to) {
+            self.receive(from, to, frame);
+            self.perform(to);
         }
     }
 
@@ -274,31 +275,27 @@ impl Fleet {
 
     /// Lets the next timeout happen, if it is not after `end`, and delivers nothing of what follows.
     pub(crate) fn pass_time(&mut self, end: Time) -> bool {
-        let next = self.nodes.iter().filter_map(Node::poll_timeout).min();
+        let next = self.nodes.values().filter_map(Node::poll_timeout).min();
         let next = [next, self.next_hand()].into_iter().flatten().min();
         let Some(next) = next.filter(|next| *next <= end) else {
             return false;
         };
         self.now = self.now.max(next);
-        for k in 0..self.nodes.len() {
-            if self.nodes[k].poll_timeout().is_some_and(|at| at <= self.now) {
-                self.nodes[k].handle_timeout(self.now, &mut Euclidean);
-                self.collect(k);
-            }
-        }
+        self.call_due();
+        self.perform_all();
         self.toil();
         true
     }
 
     pub(crate) fn submit(&mut self, spec: TaskSpec) {
         let (now, task) = (self.now, Task::new(spec).unwrap());
-        self.chief().submit(now, task, &mut Euclidean).unwrap();
+        self.chief().turn(now, &mut Euclidean).submit(task).unwrap();
         self.settle();
     }
 
     pub(crate) fn cancel(&mut self, k: u128) -> bool {
         let now = self.now;
-        let cancelled = self.chief().cancel(now, task_id(k), &mut Euclidean).unwrap();
+        let cancelled = self.chief().turn(now, &mut Euclidean).cancel(task_id(k)).unwrap();
         self.settle();
         cancelled
     }
@@ -318,7 +315,7 @@ impl Fleet {
     }
 
     pub(crate) fn state(&self, k: u128) -> TaskState {
-        self.nodes[0].record(task_id(k)).unwrap().state.clone()
+        self.first().record(task_id(k)).unwrap().state.clone()
     }
 
     pub(crate) fn phase(&self, k: u128) -> Phase {

@@ -14,7 +14,8 @@ fn halt_at(fleet: &mut Fleet, at: NodeId, k: u128, halt: bool) {
     let now = fleet.now;
     fleet
         .node(at)
-        .halt(now, robot_id(k), halt, &mut Euclidean)
+        .turn(now, &mut Euclidean)
+        .halt(robot_id(k), halt)
         .unwrap();
 }
 
@@ -78,7 +79,7 @@ fn an_order_to_halt_is_repeated_until_it_is_confirmed() {
     fleet.settle();
     assert_eq!(told(&fleet, 1), []);
     let took = fleet.wait(2.0, |fleet| {
-        fleet.nodes[0].halt_of(robot_id(1)) == HaltState::Halted
+        fleet.first().halt_of(robot_id(1)) == HaltState::Halted
     });
     assert!(took < 1.0, "{took}");
     assert_eq!(told(&fleet, 1), [Event::Halted]);
@@ -121,7 +122,7 @@ fn a_robot_out_of_reach_is_told_when_it_is_heard_again() {
     );
     fleet.heal();
     fleet.wait(2.0, |fleet| {
-        fleet.nodes[0].halt_of(robot_id(1)) == HaltState::Halted
+        fleet.first().halt_of(robot_id(1)) == HaltState::Halted
     });
 }
 
@@ -173,7 +174,11 @@ fn a_robot_that_may_move_again_goes_on_to_its_refuge() {
     };
     assert_eq!(retreats(&fleet), 1);
     let now = fleet.now;
-    fleet.chief().cancel(now, task_id(1), &mut Euclidean).unwrap();
+    fleet
+        .chief()
+        .turn(now, &mut Euclidean)
+        .cancel(task_id(1))
+        .unwrap();
     fleet.heal();
     halt_at(&mut fleet, CHIEF, 1, true);
     fleet.run(5.0);
@@ -238,7 +243,7 @@ fn a_robot_that_is_its_own_witness_can_be_halted() {
         (true, HaltState::Halted, Event::Halted),
         (false, HaltState::Free, Event::Resumed),
     ] {
-        node.halt(now, me, halt, &mut Euclidean).unwrap();
+        node.turn(now, &mut Euclidean).halt(me, halt).unwrap();
         assert_eq!(node.halt_of(me), state);
         let mut outputs = std::iter::from_fn(|| node.poll_output());
         assert!(outputs.any(|output| output == fleet_core::Output::Event(event.clone())));

@@ -87,7 +87,7 @@ fn restart_robot(fleet: &mut Fleet, has_journal: bool) {
         .filter(|_| has_journal)
         .unwrap_or_default();
     fleet.crash(id);
-    fleet.nodes.push(node.with_memory(journal).unwrap());
+    fleet.nodes.insert(id, node.with_memory(journal).unwrap());
 }
 
 fn restart_witnesses(fleet: &mut Fleet) {
@@ -115,14 +115,18 @@ fn clear(fleet: &mut Fleet) -> bool {
     let now = fleet.now;
     let cleared = fleet
         .node(witness(1))
-        .clear_load(now, robot_id(1), None, &mut Euclidean);
+        .turn(now, &mut Euclidean)
+        .clear_load(robot_id(1), None);
     fleet.settle();
     cleared.unwrap()
 }
 
 fn reopen(fleet: &mut Fleet) {
     let now = fleet.now;
-    assert_eq!(fleet.chief().reopen(now, task_id(1), &mut Euclidean), Ok(true));
+    assert_eq!(
+        fleet.chief().turn(now, &mut Euclidean).reopen(task_id(1)),
+        Ok(true)
+    );
     fleet.settle();
 }
 
@@ -470,7 +474,8 @@ fn a_task_whose_load_a_person_has_delivered_is_done_and_no_robot_repeats_it() {
         let now = fleet.now;
         let result = fleet
             .chief()
-            .deliver_load(now, robot_id(1), task_id(1), &mut Euclidean);
+            .turn(now, &mut Euclidean)
+            .deliver_load(robot_id(1), task_id(1));
         fleet.settle();
         result.unwrap()
     };

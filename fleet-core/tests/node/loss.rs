@@ -14,14 +14,17 @@ use crate::node::witnesses::witness;
 
 fn drain(fleet: &mut Fleet, witness: NodeId, k: u128, how: Option<Drain>) {
     let now = fleet.now;
-    let drained = fleet.node(witness).drain(now, robot_id(k), how, &mut Euclidean);
+    let drained = fleet
+        .node(witness)
+        .turn(now, &mut Euclidean)
+        .drain(robot_id(k), how);
     drained.unwrap();
     fleet.settle();
 }
 
 fn reopen(fleet: &mut Fleet, k: u128) -> bool {
     let (now, leader) = (fleet.now, fleet.leaders()[0]);
-    let reopened = fleet.node(leader).reopen(now, task_id(k), &mut Euclidean);
+    let reopened = fleet.node(leader).turn(now, &mut Euclidean).reopen(task_id(k));
     fleet.settle();
     reopened.unwrap()
 }
@@ -196,10 +199,10 @@ fn what_a_robot_owns_that_is_taken_out_at_once_is_called_off() {
         let now = fleet.now;
         let order = fleet
             .node(taker)
-            .drain(now, robot_id(1), Some(Drain::Cancel), &mut Euclidean);
+            .turn(now, &mut Euclidean)
+            .drain(robot_id(1), Some(Drain::Cancel));
         assert_eq!(order, Ok(()));
-        let place = fleet.nodes.iter().position(|node| node.id() == taker).unwrap();
-        fleet.collect(place);
+        fleet.perform(taker);
         if dies {
             fleet.crash(taker);
         }

@@ -25,8 +25,7 @@ fn with(config: fleet_core::Config, robots: impl IntoIterator<Item = RobotSpec>)
 }
 
 fn mode(fleet: &Fleet, k: u128) -> Mode {
-    let node = fleet.nodes.iter().find(|node| node.id() == robot_id(k).node());
-    node.unwrap().mode().unwrap()
+    fleet.nodes[&robot_id(k).node()].mode().unwrap()
 }
 
 /// Which modes a robot has gone through.
@@ -276,5 +275,5 @@ fn a_robot_whose_first_frames_are_lost_joins_before_its_next_usual_heartbeat() {
     fleet.join(robot(1, 0.0), 1);
     fleet.run(0.1);
     fleet.heal();
-    fleet.wait(0.5, |fleet| fleet.nodes[0].members().count() == 1);
+    fleet.wait(0.5, |fleet| fleet.first().members().count() == 1);
 }

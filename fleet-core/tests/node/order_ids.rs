@@ -97,7 +97,8 @@ fn only_its_name_ends_a_locked_halt() {
     let now = fleet.now;
     fleet
         .chief()
-        .halt(now, robot_id(1), false, &mut Euclidean)
+        .turn(now, &mut Euclidean)
+        .halt(robot_id(1), false)
         .unwrap();
     assert_eq!(halted(&mut fleet), [true, false]);
     give(&mut fleet, CHIEF, &resume(4, Resume::halts([lock])));

@@ -58,7 +58,8 @@ fn a_robot_passes_on_that_it_goes_out_of_service() {
     let now = fleet.now;
     let drained = fleet
         .node(LONE)
-        .drain(now, robot_id(1), Some(Drain::Finish), &mut Euclidean);
+        .turn(now, &mut Euclidean)
+        .drain(robot_id(1), Some(Drain::Finish));
     drained.unwrap();
     fleet.run(1.1);
     fleet.crash(LONE);
@@ -102,9 +103,9 @@ fn a_witness_without_memory_takes_no_orders() {
     let mut fleet = with_a_lone_witness();
     fleet.restart(LONE, false);
     let now = fleet.now;
-    let cancelled = fleet.node(LONE).cancel(now, task_id(1), &mut Euclidean);
+    let cancelled = fleet.node(LONE).turn(now, &mut Euclidean).cancel(task_id(1));
     assert_eq!(cancelled, Err(SubmitError::NotReady));
-    let paused = fleet.node(LONE).pause(now, task_id(1), true, &mut Euclidean);
+    let paused = fleet.node(LONE).turn(now, &mut Euclidean).pause(task_id(1), true);
     assert_eq!(paused, Err(SubmitError::NotReady));
 }
 
@@ -117,7 +118,7 @@ fn the_later_order_holds_though_it_was_given_where_nobody_knew_of_the_earlier_on
     for (k, paused) in [(2, true), (2, true), (0, false)] {
         let now = fleet.now;
         let node = fleet.node(witness(k));
-        node.pause(now, task_id(1), paused, &mut Euclidean).unwrap();
+        node.turn(now, &mut Euclidean).pause(task_id(1), paused).unwrap();
         fleet.run(1.0);
     }
     fleet.heal();

@@ -51,8 +51,10 @@ impl Site {
     fn run_until(&mut self, second: u32) {
         while self.fleet.now.as_secs_f64() < f64::from(second) {
             let now = self.fleet.now;
-            for node in self.fleet.nodes.iter_mut().filter(|node| node.body().is_none()) {
-                let rounds = self.rounds.entry((node.id(), self.fleet.boots[&node.id()]));
+            for node in self.fleet.nodes.values_mut().filter(|node| node.body().is_none()) {
+                let rounds = self
+                    .rounds
+                    .entry((node.id(), self.fleet.script.boots[&node.id()]));
                 let new = Recurring::new(EveryTenSeconds, self.rule.0, self.rule.1);
                 let rounds = rounds.or_insert(match self.skipped {
                     Some(_) => new.skipping_overlap("ten"),

@@ -15,7 +15,7 @@ fn order(fleet: &mut Fleet, node: NodeId, strategy: Strategy) -> Regime {
 }
 
 fn regimes(fleet: &Fleet) -> Vec<Regime> {
-    fleet.nodes.iter().map(|node| node.regime()).collect()
+    fleet.nodes.values().map(|node| node.regime()).collect()
 }
 
 #[track_caller]

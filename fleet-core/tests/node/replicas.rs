@@ -70,7 +70,7 @@ fn to_submit_again_is_harmless_at_another_witness_too() {
     fleet.work_by_themselves(3.0);
     // The acknowledgement never comes: the witness is cut off in the moment after.
     fleet.submit_only(CHIEF, task(1, 0.0)).unwrap();
-    fleet.halt(1.0, |fleet| !fleet.queue.is_empty());
+    fleet.halt(1.0, Fleet::has_mail);
     fleet.split([CHIEF]);
     fleet.submit_at(witness(1), task(1, 0.0)).unwrap();
     fleet.submit_at(witness(2), task(1, 0.0)).unwrap();

@@ -8,7 +8,7 @@ use crate::node::fleet::{CHIEF, Fleet, robot, robot_id, task, task_id};
 use crate::node::witnesses::witness;
 
 fn why(fleet: &Fleet, k: u128) -> Option<Waiting> {
-    fleet.nodes[0].why_waiting(fleet.now, task_id(k))
+    fleet.first().why_waiting(fleet.now, task_id(k))
 }
 
 /// Why no robot takes a task, by robot.
@@ -56,7 +56,8 @@ fn what_comes_first_is_named() {
     let now = fleet.now;
     fleet
         .chief()
-        .pause(now, task_id(6), true, &mut Euclidean)
+        .turn(now, &mut Euclidean)
+        .pause(task_id(6), true)
         .unwrap();
     fleet.run(2.0);
     let text = |k| {
@@ -81,7 +82,8 @@ fn no_robot_takes_it_and_each_says_why() {
     let now = fleet.now;
     fleet
         .chief()
-        .drain(now, robot_id(1), Some(Drain::Finish), &mut Euclidean)
+        .turn(now, &mut Euclidean)
+        .drain(robot_id(1), Some(Drain::Finish))
         .unwrap();
     fleet.run(1.0); // robots hear of that with their next heartbeat
     fleet.submit(heavy);
@@ -95,11 +97,13 @@ fn no_robot_takes_it_and_each_says_why() {
     let now = fleet.now;
     fleet
         .chief()
-        .drain(now, robot_id(1), None, &mut Euclidean)
+        .turn(now, &mut Euclidean)
+        .drain(robot_id(1), None)
         .unwrap();
     fleet
         .chief()
-        .halt(now, robot_id(1), true, &mut Euclidean)
+        .turn(now, &mut Euclidean)
+        .halt(robot_id(1), true)
         .unwrap();
     fleet.run(1.0);
     assert_eq!(reasons(&fleet, 1)[0], (Unfit::Halted, 1, 0));
@@ -139,7 +143,8 @@ fn a_task_waits_for_its_robot_that_is_gone_or_halted() {
     let now = fleet.now;
     fleet
         .chief()
-        .halt(now, robot_id(1), true, &mut Euclidean)
+        .turn(now, &mut Euclidean)
+        .halt(robot_id(1), true)
         .unwrap();
     assert_eq!(why(&fleet, 1), Some(Waiting::RobotHalted(robot_id(1))));
     fleet.leave(1);
@@ -160,7 +165,7 @@ fn without_a_majority_the_silent_witnesses_are_named() {
     fleet.submit(task(1, 0.0));
     fleet.run(10.0);
     let silent = vec![witness(1), witness(2)];
-    assert_eq!(fleet.nodes[0].silent_witnesses().collect::<Vec<_>>(), silent);
+    assert_eq!(fleet.first().silent_witnesses().collect::<Vec<_>>(), silent);
     assert_eq!(why(&fleet, 1), Some(Waiting::NoMajority { silent }));
 }
 

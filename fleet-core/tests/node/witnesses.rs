@@ -10,7 +10,7 @@ use fleet_core::{
     Time,
 };
 
-use crate::node::fleet::{CHIEF, Fleet, number, task_id};
+use crate::node::fleet::{CHIEF, Fleet, is_message, number, task_id};
 
 /// The witness that comes `k`-th, from 0.
 pub(crate) const fn witness(k: u128) -> NodeId {
@@ -40,28 +40,24 @@ impl Fleet {
 
     /// A node dies; a witness's journal stays.
     pub(crate) fn crash(&mut self, id: NodeId) {
-        self.nodes.retain(|node| node.id() != id);
+        self.nodes.remove(&id);
         self.hands.remove(&id);
     }
 
     /// A witness is started again, with its journal or without.
     pub(crate) fn restart(&mut self, id: NodeId, memory: bool) {
         self.crash(id);
-        let boot = self.boots.get_mut(&id).unwrap();
+        let boot = self.script.boots.get_mut(&id).unwrap();
         *boot += 1;
-        let mut node = Node::coordinator(self.config.clone(), id, *boot).unwrap();
+        let mut node = Node::coordinator(self.script.config.clone(), id, *boot).unwrap();
         let journal = self.journals.entry(id).or_default();
         if memory {
             node = node.with_memory(journal.iter()).unwrap();
         } else {
             journal.clear();
         }
-        let witnesses = &self.config.witnesses;
-        let rank = |id: NodeId| witnesses.iter().position(|witness| *witness == id);
-        let before = |other: &Node| rank(other.id()).is_some_and(|place| Some(place) < rank(id));
-        let place = self.nodes.iter().take_while(|other| before(other)).count();
-        self.nodes.insert(place, node);
-        self.nodes[place].handle_timeout(self.now, &mut Euclidean);
+        node.handle_timeout(self.now, &mut Euclidean);
+        self.nodes.insert(id, node);
         self.settle();
     }
 
@@ -74,7 +70,7 @@ impl Fleet {
     /// All hear from below that the link to `id` has ended.
     pub(crate) fn link_down(&mut self, id: NodeId) {
         let now = self.now;
-        for node in self.nodes.iter_mut().filter(|node| node.id() != id) {
+        for node in self.nodes.values_mut().filter(|node| node.id() != id) {
             node.link_down(now, id, &mut Euclidean);
         }
         self.settle();
@@ -82,13 +78,13 @@ impl Fleet {
 
     /// Who leads, or thinks so.
     pub(crate) fn leaders(&self) -> Vec<NodeId> {
-        let leads = self.nodes.iter().filter(|node| node.leads(self.now));
+        let leads = self.nodes.values().filter(|node| node.leads(self.now));
         leads.map(Node::id).collect()
     }
 
     /// What a witness knows of a task.
     pub(crate) fn state_at(&self, witness: NodeId, k: u128) -> Option<TaskState> {
-        let node = self.nodes.iter().find(|node| node.id() == witness)?;
+        let node = self.nodes.get(&witness)?;
         Some(node.record(task_id(k))?.state.clone())
     }
 
@@ -98,10 +94,7 @@ impl Fleet {
 
     /// All that the witnesses that are up know, each for itself.
     pub(crate) fn ledgers(&self) -> Vec<Vec<TaskRecord>> {
-        let witnesses = self
-            .nodes
-            .iter()
-            .filter(|node| self.boots.contains_key(&node.id()));
+        let witnesses = self.config.witnesses.iter().filter_map(|id| self.nodes.get(id));
         witnesses.map(|node| node.records().cloned().collect()).collect()
     }
 
@@ -123,39 +116,34 @@ impl Fleet {
     /// Submits, and delivers nothing of what follows.
     pub(crate) fn submit_only(&mut self, witness: NodeId, spec: TaskSpec) -> Result<(), SubmitError> {
         let (now, task) = (self.now, Task::new(spec).unwrap());
-        self.node(witness).submit(now, task, &mut Euclidean)
+        self.node(witness).turn(now, &mut Euclidean).submit(task)
     }
 
     pub(crate) fn cancel_at(&mut self, witness: NodeId, k: u128) -> bool {
         let now = self.now;
-        let cancelled = self.node(witness).cancel(now, task_id(k), &mut Euclidean);
+        let cancelled = self.node(witness).turn(now, &mut Euclidean).cancel(task_id(k));
         self.settle();
         cancelled.unwrap()
     }
 
     pub(crate) fn pause_at(&mut self, witness: NodeId, k: u128, rest: bool) {
         let now = self.now;
-        let paused = self.node(witness).pause(now, task_id(k), rest, &mut Euclidean);
+        let paused = self
+            .node(witness)
+            .turn(now, &mut Euclidean)
+            .pause(task_id(k), rest);
         paused.unwrap();
         self.settle();
     }
 
     /// The robots that may act on a task now.
     pub(crate) fn actors(&self, k: u128) -> Vec<(u128, Epoch)> {
-        let robots = self.nodes.iter().filter(|node| node.body().is_some());
+        let robots = self.nodes.values().filter(|node| node.body().is_some());
         let may = |node: &Node| {
             let epoch = node.permit(task_id(k), self.now)?;
             Some((node.id().robot().uuid().as_u128(), epoch))
         };
         robots.filter_map(may).collect()
-    }
-
-    /// S1: never two robots at one of the tasks that are to be watched.
-    pub(crate) fn check_actors(&self) {
-        for k in &self.exclusive {
-            let actors = self.actors(*k);
-            assert!(actors.len() <= 1, "{:?}: task {k} has {actors:?}", self.now);
-        }
     }
 
     /// Lets things happen one by one until `done`, for `seconds` at most: what was said last is still on its way.
@@ -170,7 +158,8 @@ impl Fleet {
 
     /// What a node has said and nobody has heard yet is lost.
     pub(crate) fn swallow(&mut self, from: NodeId) {
-        self.queue.retain(|(sender, _, _)| *sender != from);
+        self.frames
+            .retain(|frame| frame.from != from || !is_message(&frame.bytes));
     }
 
     /// Whether a task has ended, at all witnesses that are up.
@@ -288,10 +277,9 @@ impl Fleet {
     /// Submits a task at the first witness that takes it.
     pub(crate) fn submit_anywhere(&mut self, spec: TaskSpec) {
         let witnesses = self.config.witnesses.clone();
-        let up = |fleet: &Fleet, id: &NodeId| fleet.nodes.iter().any(|node| node.id() == *id);
         let taken = witnesses
             .into_iter()
-            .any(|id| up(self, &id) && self.submit_at(id, spec.clone()).is_ok());
+            .any(|id| self.nodes.contains_key(&id) && self.submit_at(id, spec.clone()).is_ok());
         assert!(taken, "no witness takes {:?}", spec.id);
     }
 

@@ -316,7 +316,10 @@ fn a_robot_that_puts_down_what_it_carried_for_a_lost_task_has_room_again() {
         assert_eq!(fleet.phase(1), Phase::Running(1));
         fleet.report(1, 1, report);
         let now = fleet.now;
-        let cleared = fleet.robot(1).clear_load(now, robot_id(1), None, &mut Euclidean);
+        let cleared = fleet
+            .robot(1)
+            .turn(now, &mut Euclidean)
+            .clear_load(robot_id(1), None);
         assert_eq!(cleared, Ok(true));
     }
     // It has room for the same task again, after the pause that a failure brings.

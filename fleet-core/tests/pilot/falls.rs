@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use fleet_core::Condition;
-use fleet_core::drive::{BodyState, Mode, Standstill};
+use fleet_core::drive::{BodyState, Mode, Progress, Standstill};
 use fleet_core::movement::Footprint;
 
 use super::blocked::delivery;
@@ -53,6 +53,25 @@ fn a_loaded_robot_goes_on_after_a_fall_and_after_manual_mode() {
             assert_eq!(site.cart(0).worked_at, [1.0, 9.0]);
         }
     }
+}
+
+#[test]
+fn work_that_begins_anew_after_a_fall_is_not_overdue() {
+    let mut site = Site::new(config(), [Cart::at(0.0)]);
+    let mut long = task(1, &[1.0]);
+    long.stops[0].service = Duration::from_secs(10);
+    site.submit(long);
+    site.until("it works", |site| site.cart(0).works());
+    site.cart_mut(0).mode = Mode::Fallen;
+    site.wait(30);
+    site.cart_mut(0).mode = Mode::Automatic;
+    site.until("it works again", |site| site.cart(0).worked_at.len() == 2);
+    site.wait(5);
+    assert_eq!(condition(&site, 0), Condition::Working);
+
+    site.cart_mut(0).work_ends = Some(Progress::Busy);
+    site.wait(15);
+    assert!(matches!(condition(&site, 0), Condition::Overdue(_)));
 }
 
 #[test]
