@@ -12,11 +12,19 @@ const LAG: Duration = Duration::from_secs(2);
 pub(super) struct LoadCheck {
     /// The difference, and since when it holds.
     found: Option<(LoadMismatch, Time)>,
+    /// Whether the robot surely carries a load, and whether it may.
+    carries: (bool, bool),
 }
 
 impl LoadCheck {
-    /// The body has `told` this load. The robot `surely` carries one, or `perhaps`.
-    pub(super) fn compare(&mut self, now: Time, told: Option<f64>, (surely, perhaps): (bool, bool)) {
+    /// Notes whether the robot surely carries a load, and whether it may.
+    pub(super) const fn expect(&mut self, carries: (bool, bool)) {
+        self.carries = carries;
+    }
+
+    /// Compares the load that the body has `told` with the expected one.
+    pub(super) fn compare(&mut self, now: Time, told: Option<f64>) {
+        let (surely, perhaps) = self.carries;
         let mismatch = match told {
             Some(told) if told <= 0.0 && surely => Some(LoadMismatch::Vanished),
             Some(told) if told > 0.0 && !perhaps => Some(LoadMismatch::Unexplained),

@@ -100,6 +100,25 @@ fn a_load_that_has_vanished_is_not_delivered() {
 }
 
 #[test]
+fn a_wrong_load_that_is_told_together_with_the_arrival_keeps_the_work_from_beginning() {
+    for (x, before, after, mismatch) in [
+        (0.5, 0.0, 1.0, LoadMismatch::Unexplained),
+        (8.5, 1.0, 0.0, LoadMismatch::Vanished),
+    ] {
+        let mut site = Site::new(config(), [Cart::at(0.0)]);
+        site.submit(delivery());
+        site.until("it is almost there", |site| site.cart(0).x > x);
+        let cart = site.cart_mut(0);
+        (cart.load, cart.arrives_with) = (Some(before), Some(after));
+        let worked_at = cart.worked_at.clone();
+        site.wait(3);
+        assert_eq!(site.cart(0).worked_at, worked_at, "{mismatch:?}");
+        site.assert_stands(0, Standstill::Load);
+        assert_eq!(condition(&site), Condition::WrongLoad(mismatch));
+    }
+}
+
+#[test]
 fn a_load_that_no_task_explains_keeps_the_robot_until_it_is_taken_off() {
     let mut site = Site::new(config(), [Cart::at(0.0)]);
     site.cart_mut(0).load = Some(2.0);

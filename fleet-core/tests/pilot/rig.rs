@@ -81,6 +81,8 @@ pub(super) struct Cart {
     pub(super) halts: usize,
     pub(super) extends: bool,
     pub(super) load: Option<f64>,
+    /// The load that it tells together with the end of its drive.
+    pub(super) arrives_with: Option<f64>,
     pub(super) is_unsafe: bool,
     pub(super) brakes_for: Duration,
     pub(super) target: Rc<Cell<Option<f64>>>,
@@ -192,6 +194,9 @@ impl Body for Cart {
             let step = self.speed.min(self.limit.unwrap_or(f64::INFINITY)) * TICK.as_secs_f64();
             self.x = target.clamp(self.x - step, self.x + step);
             self.target.set(Some(target).filter(|target| *target != self.x));
+            if self.x == target {
+                self.load = self.arrives_with.or(self.load);
+            }
         }
         if let Some(end) = self.work_ends.clone().filter(|_| self.works()) {
             return end;

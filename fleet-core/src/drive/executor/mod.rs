@@ -426,8 +426,8 @@ impl<B: Body> Executor<B> {
         let is_changing = self.stage == Stage::Work && !self.is_charging();
         let is_changing = is_changing || self.reports.has_late() || self.reports.has_unsent();
         let surely = surely || self.work.surely_carries(self.goal.job());
-        let carries = (surely && !is_changing, perhaps || is_changing);
-        self.load.compare(now, self.machine.state().load, carries);
+        self.load.expect((surely && !is_changing, perhaps || is_changing));
+        self.load.compare(now, self.machine.state().load);
     }
 
     fn follow_course(&mut self, has_new_resources: bool, is_drive_barred: bool) {
@@ -558,6 +558,8 @@ impl<B: Body> Executor<B> {
         self.retries.end_trip();
         self.arrival
             .begin_work(self.machine.here(), self.course.tolerance(), self.machine.state());
+        // The body may have told its load together with its arrival. Once the work has begun, any load would pass.
+        self.load.compare(now, self.machine.state().load);
         match &self.goal {
             _ if self.arrival.keeps_leaving() => self.fail(now, LEAVES_ROOM.into(), node),
             Goal::Task(_) if self.load.differs() => self.stage = Stage::AtStop(Standstill::Load, now + TELL),

@@ -211,7 +211,7 @@ impl Updates {
 
     fn run_program(&mut self, sim: &mut Sim, slot: usize, observer: &mut dyn Observer) {
         let place = &sim.slots[slot];
-        let Some(body) = place.body.as_ref().filter(|_| place.runs()) else {
+        let (Some(body), true) = (&place.body, place.runs()) else {
             return;
         };
         let robot = place.node.id().robot();
