@@ -25,6 +25,8 @@ const EARLY: f64 = 8.0;
 const MISSED: f64 = 1.5 * EARLY;
 /// This many robots go before the one that has waited longest, and as many urgent ones.
 const GROUP: u32 = 10;
+/// A single lane with this many robots planned through it is busy.
+const BUSY: usize = 3;
 
 /// For each bottleneck, how many robots it has admitted since the oldest: usual ones, and urgent ones.
 #[derive(Clone, Default, Debug)]
@@ -51,6 +53,14 @@ pub(super) fn queue(bottleneck: Bottleneck, trips: &[Trip]) -> impl Iterator<Ite
             }
             _ => None,
         })
+}
+
+impl Visit {
+    /// Where the robot leaves a single lane that it only drives through. That tells its direction.
+    fn lane_exit(&self) -> Option<u32> {
+        let (exit, _) = self.convoy?;
+        matches!(self.bottleneck, Bottleneck::Passage(_)).then_some(exit)
+    }
 }
 
 pub(super) struct Bottlenecks<'a> {
@@ -200,6 +210,9 @@ impl Bottlenecks<'_> {
                 time
             };
         }
+        // The gaps in the plan of a busy lane are of no use, because the robots that come next fill the floor before it. A robot
+        // that was admitted for such a gap would get the end of the timetable, and the queue could form no groups.
+        let takes_gaps = visit.lane_exit().is_none() || visitors.len() < BUSY || self.trips[slot].is_urgent();
         let own = (slot, time);
         for (_, other) in visitors
             .iter()
@@ -209,7 +222,7 @@ impl Bottlenecks<'_> {
                 Some(((exit, own), (its_exit, its))) if exit == its_exit => (own, other.span[0] + its),
                 _ => (visit.needs, other.span[1]),
             };
-            if time + needs > other.span[0] {
+            if !takes_gaps || time + needs > other.span[0] {
                 time = time.max(free);
             }
         }
@@ -224,8 +237,18 @@ impl Bottlenecks<'_> {
             let arrival = (*arrival)?;
             let turn = Some(self.turn(slot, &visit, arrival, &visitors)).filter(|turn| turn.is_finite())?;
             let may_overtake = urgent < GROUP && (usual < GROUP || self.trips[slot].is_urgent());
-            let merit =
-                Reverse(may_overtake.then_some((self.trips[slot].priority, Reverse(OrderedFloat(turn)))));
+            // When its direction changes, a lane stays empty for one more crossing.
+            let exits = visit
+                .lane_exit()
+                .zip(visitors.last().and_then(|(_, last)| last.lane_exit()));
+            let loss = if exits.is_some_and(|(own, last)| own != last) {
+                visit.needs
+            } else {
+                0.0
+            };
+            let merit = Reverse(
+                may_overtake.then_some((self.trips[slot].priority, Reverse(OrderedFloat(turn + loss)))),
+            );
             Some((merit, OrderedFloat(since), slot, turn <= arrival + EARLY))
         };
         let (.., slot, is_due) = queue(bottleneck, self.trips)
@@ -240,7 +263,7 @@ impl Bottlenecks<'_> {
     /// The gap that it was admitted for was too short, or it has lost its way. At the end of the timetable it would begin a
     /// group of its own, and cut off the group before it. So it goes back into the queue, and passes with the next group.
     pub(super) fn has_missed_turn(&self, slot: usize, visit: &Visit) -> bool {
-        let Some((exit, _)) = visit.convoy else {
+        let Some(exit) = visit.lane_exit() else {
             return false;
         };
         // The robot that has waited longest always gets through, or it could miss one turn after another.
@@ -253,13 +276,10 @@ impl Bottlenecks<'_> {
             let last = visitors
                 .iter()
                 .rfind(|(other, its)| *other != slot && its.span[0] < visit.span[0]);
-            last.and_then(|(_, its)| its.convoy)
-                .is_some_and(|(its_exit, _)| its_exit != exit)
+            last.and_then(|(_, its)| its.lane_exit())
+                .is_some_and(|its_exit| its_exit != exit)
         };
-        matches!(visit.bottleneck, Bottleneck::Passage(_))
-            && visit.waited > MISSED
-            && !is_oldest()
-            && follows_oncoming()
+        visit.waited > MISSED && !is_oldest() && follows_oncoming()
     }
 
     /// Whether the robot may make this `visit` without a look at the queue.
