@@ -30,8 +30,8 @@ use crate::random::Random;
 use crate::sorted::{Sort, SortedMap, SortedSet};
 use crate::time::Time;
 
-/// One step begins no search after it has checked this many legs. It looks for better ways only within a tenth of that.
-const WORK: usize = 20_000;
+/// One step begins no search after it has checked this many legs. It looks for better ways only within a sixth of that.
+const WORK: usize = 12_000;
 /// A better way must save this many seconds, and the time of a stop.
 const GAIN: f64 = 1.5;
 /// On open floor it must save the time of this many stops. There is nearly always a slightly better way there, but the robots
@@ -443,7 +443,7 @@ impl Dispatcher {
             };
             let latest = arrival - stops * gait.stop - GAIN;
             let is_due = age >= REVIEW / 2.0 || (age >= GAIN && arrival > promised + GAIN);
-            if trip.can_drive && is_due && free < latest && router.work < WORK / 10 {
+            if trip.can_drive && is_due && free < latest && router.work < WORK / 6 {
                 (router.trips[slot].state, router.trips[slot].searched) =
                     (State::Travelling(arrival), router.now);
                 router.improve(slot, latest);

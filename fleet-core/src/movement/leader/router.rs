@@ -27,8 +27,8 @@ const DELAYS: [f64; 3] = [2.0, 12.0, 60.0];
 const HELPERS: usize = 12;
 /// A robot loses its way to more urgent ones at most this often on one errand.
 const DISPLACED: u32 = 3;
-/// After this much work in one step, all searches fail. The leader must not fall silent.
-const MOST_WORK: usize = 100_000;
+/// After this much work in one step, all searches fail. With the search that is under way then, the step ends within 0.1 s.
+const MOST_WORK: usize = 28_000;
 /// What a usual core needs to check a leg, which is the unit of the router's work.
 pub(super) const LEG: Duration = Duration::from_nanos(2300);
 /// To check a leg takes about as long as this many moves or vertices take elsewhere.
