@@ -7,9 +7,42 @@
 //! The library is a state machine that you link into your robot's program. It does no I/O, reads no clock, starts no
 //! thread and has no hidden randomness.
 //!
-//! # How to use it
-//! Implement [`Body`] for your robot, and start it with the `Joiner` of the crate `fleet-zenoh`, whose first page has a
-//! whole fleet in 60 lines. That brings the network, the journal and the clock. You then need only these types from here:
+//! # The auction alone
+//! If you only want to know which robot should do which task, you need no network and no clock:
+//!
+//! ```
+//! use fleet_core::allocate::auction;
+//! use fleet_core::{Euclidean, Place, Priority, Robot, RobotId, RobotSpec, Stop, Task, TaskId, TaskSpec, UtcTime};
+//!
+//! let robot = |id, x| Robot::new(RobotSpec::new(RobotId::from_u128(id), Place::at(x, 0.0)));
+//! let task = |id, x, priority| {
+//!     let visit = TaskSpec::new(TaskId::from_u128(id), vec![Stop::at(Place::at(x, 0.0))]);
+//!     Task::new(TaskSpec { priority, ..visit })
+//! };
+//! let robots = [robot(1, 0.0)?, robot(2, 100.0)?];
+//! let tasks = [task(7, 10.0, Priority::Normal)?, task(8, 90.0, Priority::Normal)?, task(9, 30.0, Priority::High)?];
+//!
+//! let awards = auction(&robots, &tasks, UtcTime::from_secs(0), &mut Euclidean)?;
+//! for decision in awards.decisions() {
+//!     println!("{}", decision.describe(&|id| id.as_u128().to_string()));
+//! }
+//! assert_eq!(awards.route(RobotId::from_u128(2)), [TaskId::from_u128(8)]);
+//! # Ok::<(), fleet_core::Invalid>(())
+//! ```
+//!
+//! Each decision names the winning bid, the next best one, and why other robots did not bid. Other jobs have other solvers:
+//!
+//! | you want | take |
+//! |---|---|
+//! | awards with their reasons, at once | [`auction`](allocate::auction()) |
+//! | a cheaper plan, and have a moment to search for it | [`sequential_auction`](allocate::sequential_auction), and then [`improve`](allocate::improve()) |
+//! | to keep a plan up to date while tasks come and robots work | [`Replanner`](allocate::Replanner) |
+//! | shifts, chargers, teams, predecessors, or thousands of tasks | [`search`](allocate::search) |
+//! | exactly one task for each robot, from a table of costs | [`assignment`](allocate::assignment()) |
+//!
+//! # A robot in a fleet
+//! Implement [`Body`] for your robot, and start it with the `Joiner` of the crate `fleet-zenoh`, which also takes a body made of
+//! `async fn`s. That brings the network, the journal and the clock. You then need only these types from here:
 //!
 //! | types | for |
 //! |---|---|
@@ -233,5 +266,6 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 #[doc = include_str!("../../README.md")]
 #[doc = include_str!("../../docs/src/embedding.md")]
 #[doc = include_str!("../../docs/src/allocation.md")]
+#[doc = include_str!("../../docs/src/first-auction.md")]
 #[doc = include_str!("../../docs/src/library.md")]
 struct Manual;

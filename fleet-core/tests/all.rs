@@ -4,6 +4,7 @@ mod allocators;
 mod alone;
 mod assignment;
 mod auction;
+mod awards;
 mod canaries;
 mod change;
 mod chargers;

@@ -46,19 +46,30 @@ use crate::travel::Travel;
 /// assert!(plan.unserved.is_empty());
 /// ```
 pub fn sequential_auction<T: Travel + ?Sized>(problem: &Problem, rule: Rule, travel: &mut T) -> Plan {
+    sell_all(problem, rule, travel).0
+}
+
+/// Also returns each sale as its robot and its task, in order.
+pub(super) fn sell_all<T: Travel + ?Sized>(
+    problem: &Problem,
+    rule: Rule,
+    travel: &mut T,
+) -> (Plan, Vec<(usize, usize)>) {
     let mut plan = Plan {
         schedules: problem.empty_schedules(),
         unserved: Vec::new(),
     };
-    let jobs = problem.jobs(travel);
+    let (jobs, mut sales) = (problem.jobs(travel), Vec::new());
     for tier in tiers(problem) {
-        let left = auction_off(&tier, &jobs, problem, &mut plan.schedules, rule, travel);
+        let mut routes = Routes::new(problem, &jobs, &mut plan.schedules, travel);
+        let left = auction_off(&tier, rule, &mut routes);
+        sales.append(&mut routes.sales);
         plan.unserved.extend(left.into_iter().map(|task| Unserved {
             task,
             reasons: reasons(task, &jobs, problem, &plan.schedules, travel),
         }));
     }
-    plan
+    (plan, sales)
 }
 
 /// The tasks by urgency, the most urgent first.
@@ -73,19 +84,11 @@ fn tiers(problem: &Problem) -> Vec<Vec<usize>> {
 }
 
 /// Puts all it can of equally urgent tasks into the schedules, and returns the rest.
-fn auction_off<T: Travel + ?Sized>(
-    tier: &[usize],
-    jobs: &[Option<Job>],
-    problem: &Problem,
-    schedules: &mut [Schedule],
-    rule: Rule,
-    travel: &mut T,
-) -> Vec<usize> {
-    let mut routes = Routes::new(problem, jobs, schedules, travel);
-    if let Some(mut bidders) = ByWays::new(tier, rule, &mut routes) {
+fn auction_off<T: Travel + ?Sized>(tier: &[usize], rule: Rule, routes: &mut Routes<'_, T>) -> Vec<usize> {
+    if let Some(mut bidders) = ByWays::new(tier, rule, routes) {
         return sell(rule, tier.to_vec(), &mut bidders);
     }
-    let errand = |task: &usize| Errand::of(jobs[*task].as_ref()?, problem.objective());
+    let errand = |task: &usize| Errand::of(routes.jobs[*task].as_ref()?, routes.problem.objective());
     let (errands, asked) = (
         tier.iter().map(errand).collect(),
         vec![Vec::new(); routes.schedules.len()],
@@ -102,14 +105,14 @@ fn auction_off<T: Travel + ?Sized>(
 }
 
 /// The bidders where not only ways count for all robots and lots.
-struct BySchedules<'a, T: ?Sized> {
-    routes: Routes<'a, T>,
+struct BySchedules<'r, 'a, T: ?Sized> {
+    routes: &'r mut Routes<'a, T>,
     errands: Vec<Option<Errand>>,
     /// What each robot asked last for each lot where only ways counted.
     asked: Vec<Vec<Bid>>,
 }
 
-impl<T: Travel + ?Sized> Bidders for BySchedules<'_, T> {
+impl<T: Travel + ?Sized> Bidders for BySchedules<'_, '_, T> {
     fn bid(&mut self, new: &[Lot], auction: &mut Auction) {
         (0..self.asked.len()).for_each(|robot| self.bid_again(robot, new, auction));
     }
@@ -122,7 +125,8 @@ impl<T: Travel + ?Sized> Bidders for BySchedules<'_, T> {
             gaps,
             change,
             travel,
-        } = &mut self.routes;
+            ..
+        } = &mut *self.routes;
         let (schedule, gaps, asked) = (&schedules[robot], &gaps[robot], &mut self.asked[robot]);
         for &Lot { number, task } in open
             .iter()

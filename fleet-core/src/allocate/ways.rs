@@ -194,6 +194,8 @@ pub(super) struct Routes<'a, T: ?Sized> {
     pub(super) gaps: Vec<Vec<Gap>>,
     /// What the last award did to the gaps of its winner.
     pub(super) change: Option<Change>,
+    /// Each award so far, as its robot and its task.
+    pub(super) sales: Vec<(usize, usize)>,
     pub(super) travel: &'a mut T,
 }
 
@@ -214,11 +216,13 @@ impl<'a, T: Travel + ?Sized> Routes<'a, T> {
             schedules,
             gaps,
             change: None,
+            sales: Vec::new(),
             travel,
         }
     }
 
     pub(super) fn take(&mut self, robot: usize, task: usize) -> Effects {
+        self.sales.push((robot, task));
         let schedule = &mut self.schedules[robot];
         self.change = self.jobs[task].as_ref().and_then(|job| {
             let insertion = schedule.best_insertion(job, self.travel).ok()?;
