@@ -18,6 +18,17 @@ pub struct Edition {
 }
 
 impl Edition {
+    /// Three ids that no robot has. Make them the [`witnesses`](crate::Config::witnesses) of a fleet that
+    /// [requires founding](crate::Node::require_founding), and the founding gives their seats to robots that run.
+    ///
+    /// Any two robots can then found a fleet. If people give that order to two groups that do not hear each other, there are two
+    /// fleets, of which one is [kept out](crate::output::Outside::OtherFleet) when they meet.
+    pub const VACANT: [NodeId; 3] = [
+        NodeId::from_u128(u128::from_be_bytes(*b"vacant-seat-1\0\0\0")),
+        NodeId::from_u128(u128::from_be_bytes(*b"vacant-seat-2\0\0\0")),
+        NodeId::from_u128(u128::from_be_bytes(*b"vacant-seat-3\0\0\0")),
+    ];
+
     /// Returns the number, which each step of a change raises by one.
     pub const fn number(&self) -> u32 {
         self.number

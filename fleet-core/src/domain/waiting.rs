@@ -312,7 +312,7 @@ impl Waiting {
 }
 
 impl Obstacle {
-    fn describe(&self, name: &dyn Fn(Uuid) -> String) -> String {
+    pub(crate) fn describe(&self, name: &dyn Fn(Uuid) -> String) -> String {
         let robot = name(self.robot.uuid());
         let why = match &self.why {
             Unfit::Declined(decline) => decline.describe(name),

@@ -107,6 +107,13 @@ impl Halt {
         }
     }
 
+    /// Says why the halt is given, and keeps its author.
+    #[must_use]
+    pub fn why(self, reason: &str) -> Self {
+        let author = self.author.clone();
+        self.by(&author, reason)
+    }
+
     /// Locks the halt, like a padlock at a machine: then only [its name](Resume::halts) ends it.
     #[must_use]
     pub fn locked(self, is_locked: bool) -> Self {

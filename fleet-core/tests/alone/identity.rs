@@ -1,11 +1,13 @@
 //! A fleet has an identity, and a person can found it and recover it.
 
+use std::time::Duration;
+
 use fleet_core::halt::{Halt, Resume};
 use fleet_core::ledger::Entry;
 use fleet_core::membership::HaltState;
 use fleet_core::orders::{Command, Order, Outcome, Stage};
 use fleet_core::output::Outside;
-use fleet_core::{Euclidean, Event, Phase, RobotId, Succession, TaskId};
+use fleet_core::{Edition, Euclidean, Event, Phase, RobotId, Succession, TaskId};
 
 use super::rig::{Fleet, Folder, LAPTOP, id, submit, task};
 
@@ -92,6 +94,90 @@ fn empty_folders_wait_until_a_person_founds_the_fleet_and_that_works_once() {
     );
     [3, 5].into_iter().for_each(|k| fleet.start(k));
     assert!(fleet.does_task(5, 2));
+}
+
+/// Robots whose settings name no witnesses wait for a person.
+fn unnamed(robots: impl IntoIterator<Item = u128>) -> Fleet {
+    let mut fleet = Fleet::new();
+    (fleet.requires_founding, fleet.config.witnesses) = (true, Edition::VACANT.into());
+    robots.into_iter().chain([LAPTOP]).for_each(|k| fleet.start(k));
+    fleet
+}
+
+#[test]
+fn the_founding_chooses_witnesses_that_the_settings_do_not_name() {
+    for founder in [9, 5, LAPTOP] {
+        let mut fleet = unnamed(5..=9);
+        fleet.run(60);
+        assert!((5..=9).all(|k| fleet.node(k).kept_out() == Some(&Outside::NotFounded)));
+        let outcome = give(&mut fleet, founder, Command::Found);
+        assert_eq!(outcome.robots, [5, 6, 7].map(RobotId::from_u128));
+        assert!(fleet.does_task(9, 1));
+        assert_refused(&give(&mut fleet, 8, Command::Found), "exists already");
+
+        halt_site(&mut fleet, 9);
+        fleet.order(9, &submit(task(2)));
+        fleet.compact(6);
+        (5..=9).for_each(|k| fleet.kill(k));
+        // Robots with empty folders do not take the seats that their settings call vacant.
+        (1..=3).for_each(|k| fleet.start(k));
+        fleet.run(60);
+        assert!((1..=3).all(|k| !fleet.node(k).takes_part()));
+        [5, 6].into_iter().for_each(|k| fleet.start(k));
+        fleet.run(60);
+        assert!((1..=3).all(|k| fleet.node(k).takes_part() && fleet.is_halted(k)));
+        end_halts(&mut fleet, 5);
+        assert!(fleet.does_task(1, 2));
+        replace(&mut fleet, [5, 6]);
+        assert!(fleet.does_task(1, 3));
+    }
+}
+
+#[test]
+fn two_robots_with_the_same_settings_can_found_a_fleet_and_the_third_seat_is_filled_later() {
+    let mut fleet = unnamed([4]);
+    let usual = fleet.config.clone();
+    fleet.config.heartbeat /= 2;
+    fleet.start(1);
+    fleet.config = usual;
+    let order = Order::new(1, Command::Found);
+    let why = fleet.ask(4, |node, now| {
+        let progress = node.give_order(now, &order, &mut Euclidean);
+        (progress.stage == Stage::Hindered).then_some(progress.outcome)
+    });
+    assert_refused(&why.unwrap(), "needs 2, with the same settings");
+    fleet.start(5);
+    assert_eq!(fleet.order(4, &order).outcome.refusal, None);
+    assert!(fleet.does_task(5, 1));
+    fleet.start(6);
+    fleet.run(60);
+    assert_eq!(fleet.witnesses(6), [4, 5, 6]);
+    fleet.kill(4);
+    assert!(fleet.does_task(6, 2));
+}
+
+#[test]
+fn one_order_founds_one_fleet_although_the_answers_of_its_witnesses_are_lost() {
+    let (mut fleet, order) = (unnamed(1..=5), Order::new(1, Command::Found));
+    let repeat = |fleet: &mut Fleet, span: Duration| {
+        let end = fleet.now + span;
+        fleet.ask(5, |node, now| {
+            node.give_order(now, &order, &mut Euclidean);
+            (now >= end).then_some(())
+        });
+    };
+    // The founder has heard all robots, and is about to choose.
+    let collecting = fleet.config.suspicion - Duration::from_millis(200);
+    repeat(&mut fleet, collecting);
+    fleet.is_linked = Box::new(|from, to| from > 3 || to <= 3);
+    repeat(&mut fleet, Duration::from_secs(2));
+    assert_eq!(fleet.witnesses(1), [1, 2, 3]);
+    fleet.is_linked = Box::new(|from, to| (from > 3) == (to > 3));
+    repeat(&mut fleet, Duration::from_secs(50));
+    assert_eq!(
+        [1, 4, 5].map(|k| fleet.node(k).takes_part()),
+        [true, false, false]
+    );
 }
 
 #[test]

@@ -33,6 +33,25 @@ fn each_robot_submits_a_task_and_gets_its_result() {
 }
 
 #[test]
+fn a_robot_with_the_right_to_list_learns_all_halts_with_their_reasons() {
+    for rights in [Rights::all(), Rights::default().with(Right::Halt)] {
+        let mut fleet = Fleet::new();
+        fleet.rights = rights.clone();
+        let mut fleet = fleet.with_robots(5);
+        let halt = Halt::of_robots([RobotId::from_u128(4)]).why("a loose wheel");
+        fleet.order(4, &Order::new(7, Command::Halt(halt)));
+        let halts = fleet.ask(5, |node, now| node.ask_for_halts(now, &mut Euclidean).transpose());
+        let reasons = halts
+            .unwrap()
+            .map(|halts| Vec::from_iter(halts.iter().map(|it| it.reason().to_owned())));
+        match rights == Rights::all() {
+            true => assert_eq!(reasons.unwrap(), ["a loose wheel"]),
+            false => assert_eq!(reasons, Err(Refusal::NotAllowed(Some(Right::List)))),
+        }
+    }
+}
+
+#[test]
 fn a_robot_halts_lists_cancels_and_resumes() {
     let mut fleet = Fleet::new();
     fleet.config.limits.batch = 2;

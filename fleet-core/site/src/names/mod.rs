@@ -123,7 +123,10 @@ pub fn node(node: NodeId) -> String {
 
 /// Gives `task` the name `text`, if its id is reckoned from that name and so cannot show it. Other tasks stay without a
 /// name: they cost nothing in frames, and earlier builds can open their journals.
-pub(crate) fn give(task: Task, text: &str) -> Result<Task, Invalid> {
+///
+/// # Errors
+/// If the name is too long for a task.
+pub fn give(task: Task, text: &str) -> Result<Task, Invalid> {
     match is_hashed(text) && reckoned(text) == task.id().uuid().as_u128() {
         true => task.named(text),
         false => Ok(task),

@@ -117,9 +117,15 @@ pub struct LinkTable {
     pub retry: Option<f64>,
     /// Silence of this program after which the other end gives up the link.
     pub lease: Option<f64>,
-    /// Whether peers are looked for on the local network.
+    /// Whether the program finds the others of its fleet on the local network, and keeps QUIC links with them.
+    pub discover: bool,
+    /// Hosts through which the program finds the others where multicast is blocked.
+    pub seeds: Vec<String>,
+    /// The UDP port on which the programs of this fleet find each other.
+    pub discovery_port: Option<u16>,
+    /// Whether Zenoh's own scouting looks for peers on the local network. Prefer `discover`.
     pub multicast: bool,
-    /// Whether programs tell each other the addresses of further programs.
+    /// Whether programs tell each other the addresses of further programs. Prefer `seeds`.
     pub gossip: bool,
     /// The size of the system's send buffer for each link, in bytes.
     pub send_buffer: Option<u32>,
@@ -129,6 +135,18 @@ pub struct LinkTable {
     pub batch: Option<u16>,
     /// The worst expected link. All timings follow from it, except those that `[timing]` sets.
     pub assumed: Option<Assumed>,
+}
+
+impl LinkTable {
+    /// Returns whether the program keeps QUIC links with the others that it finds, by multicast or through seeds.
+    pub const fn discovers(&self) -> bool {
+        self.discover || !self.seeds.is_empty()
+    }
+
+    /// Returns whether the program opens links by itself, because it has addresses or looks for them.
+    pub const fn reaches_out(&self) -> bool {
+        !self.connect.is_empty() || self.multicast || self.discovers()
+    }
 }
 
 /// Where a program finds its certificate.

@@ -52,7 +52,7 @@ pub struct Settings {
     pub config: Config,
     /// Whether the orchestrators are named. A robot that does not know them asks who they are.
     pub names_orchestrators: bool,
-    /// Whether the file names robots as `witnesses`, so that the fleet has no servers.
+    /// Whether the file names robots as `witnesses`, or leaves their choice to the founding, so that the fleet has no servers.
     pub is_among_robots: bool,
     /// Whether this orchestrator only follows the fleet, and has no vote.
     pub is_observer: bool,
@@ -117,6 +117,7 @@ impl Settings {
     /// Names the field that is wrong.
     pub fn of(mut file: SettingsFile) -> Result<Self, Wrong> {
         let config = config(&file)?;
+        let is_among_robots = !file.witnesses.is_empty() || config.witnesses == fleet_core::Edition::VACANT;
         if !file.round.is_empty() && file.zone.is_none() {
             // Machines in different zones would run each round once for each zone.
             return Err(Wrong::new(
@@ -153,8 +154,8 @@ impl Settings {
             derived_leases,
             fleet: file.fleet.unwrap_or(default.fleet),
             size: file.size,
-            names_orchestrators: !file.orchestrators.is_empty() || !file.witnesses.is_empty(),
-            is_among_robots: !file.witnesses.is_empty(),
+            names_orchestrators: !file.orchestrators.is_empty() || is_among_robots,
+            is_among_robots,
             is_observer: file.observer,
             succession: file.succession,
             robots_may: file.robots_may,
@@ -295,6 +296,23 @@ impl Settings {
             let why = "is for a fleet whose witnesses are robots, and these settings name orchestrators";
             return Err(Wrong::new("succession.require_founding", why));
         }
+        let is_open = self.config.witnesses == fleet_core::Edition::VACANT;
+        if is_open
+            && self
+                .robot
+                .id
+                .as_deref()
+                .is_some_and(|name| name.starts_with("vacant-seat-"))
+        {
+            return Err(Wrong::new(
+                "robot.id",
+                "is the name of a seat without a witness: take another one",
+            ));
+        }
+        if is_open && self.tls.is_some() && self.succession.among.is_none() {
+            let why = "is missing: with certificates, name the robots that you trust to become witnesses";
+            return Err(Wrong::new("succession.among", why));
+        }
         Ok(match (self.is_among_robots, self.names_orchestrators) {
             (true, _) => rules,
             (false, true) => None,
@@ -384,6 +402,7 @@ impl Settings {
 
 fn config(file: &SettingsFile) -> Result<Config, Wrong> {
     let witnesses = match (&file.orchestrators[..], &file.witnesses[..]) {
+        ([], []) if file.succession.require_founding => fleet_core::Edition::VACANT.into(),
         ([], []) => succession::nodes("orchestrators", &["orchestrator-1".to_owned()])?,
         (servers, []) => succession::nodes("orchestrators", servers)?,
         ([], robots) => succession::nodes("witnesses", robots)?,

@@ -17,7 +17,8 @@ pub struct SuccessionTable {
     pub after: Option<f64>,
     /// The robots that may become witnesses, beside the first ones. Default: all, but none with certificates.
     pub among: Option<Vec<String>>,
-    /// Whether only a person's order begins the fleet, so that empty data folders never start one. Default: false.
+    /// Whether only a person's order begins the fleet, so that empty data folders never start one. If the settings name
+    /// no witnesses, that order chooses them among the robots that run. Default: false.
     pub require_founding: bool,
 }
 

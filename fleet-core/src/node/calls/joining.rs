@@ -130,6 +130,8 @@ impl Node {
     /// A first start looks the same as one after a lost disk. So a node with an empty journal is
     /// [kept out](crate::output::Outside::NotFounded) until it hears a fleet that has a majority, or until a person
     /// [founds](crate::orders::Command::Found) one. A node whose journal has a fleet goes on with that fleet.
+    ///
+    /// Such a fleet need not name its first witnesses: see [`Edition::VACANT`](crate::Edition::VACANT).
     pub fn require_founding(&mut self) {
         self.note(|| Input::RequireFounding);
         self.parts.lineage.require_founding();

@@ -2,6 +2,7 @@
 
 use alloc::vec::Vec;
 
+use crate::halt::Halt;
 use crate::ids::{NodeId, TaskId};
 use crate::invalid::{Invalid, at_most};
 use crate::node::Node;
@@ -113,6 +114,22 @@ impl Node {
         let robots = self.client().ask_for_list(now);
         self.step_requests(now, travel);
         robots
+    }
+
+    /// Asks the leader for the halts in force, with their authors and reasons, from any node. Repeat the call a few times a
+    /// second while it returns `None`. The call after an answer begins a new question.
+    ///
+    /// # Errors
+    /// If the leader runs an earlier build, or this node lacks the [right](Self::set_rights) to ask.
+    pub fn ask_for_halts(
+        &mut self,
+        now: Time,
+        travel: &mut dyn Travel,
+    ) -> Result<Option<Vec<Halt>>, Refusal> {
+        self.note(|| Input::AskHalts(now));
+        let halts = self.client().ask_for_halts(now);
+        self.step_requests(now, travel);
+        halts
     }
 
     /// Sends `bytes` to the application of one node, or with `None` to those of all other robots. Each gets an

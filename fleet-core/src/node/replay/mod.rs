@@ -165,6 +165,7 @@ impl Replay {
             Input::CutOff(rules) => node.as_mut()?.set_cut_off(rules),
             Input::SendOrder(now, order) => _ = node.as_mut()?.send_order(now, &order, travel),
             Input::AskEnd(now, task) => _ = node.as_mut()?.ask_end(now, task, travel),
+            Input::AskHalts(now) => _ = node.as_mut()?.ask_for_halts(now, travel),
             Input::AskStatus(now, task) => _ = node.as_mut()?.ask_status(now, task, travel),
             Input::AskRobots(now) => _ = node.as_mut()?.ask_for_robots(now, travel),
             Input::Message(to, bytes) => _ = node.as_mut()?.send_message(to, bytes),

@@ -74,6 +74,7 @@ pub(crate) enum Input<'a> {
     JobDone(Time, u64),
     RequireFounding,
     AskStatus(Time, TaskId),
+    AskHalts(Time),
 }
 
 /// The inputs of a coordinator between two calls of [`Node::take_recording`](crate::Node::take_recording), with a checksum of its decisions.

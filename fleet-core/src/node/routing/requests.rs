@@ -3,9 +3,11 @@
 use alloc::string::ToString;
 use alloc::vec::Vec;
 
+use crate::agreement::encode;
+use crate::halt::Halt;
 use crate::ids::{NodeId, RobotId, TaskId};
 use crate::node::Node;
-use crate::node::orders::requests::{KIND, RequestMessage, RobotStatus, TaskEnd, TaskStatus};
+use crate::node::orders::requests::{HEAD, KIND, RequestMessage, RobotStatus, TaskEnd, TaskStatus};
 use crate::orders::{Command, Order, Progress, Refusal, Right, Stage};
 use crate::output::Event;
 use crate::time::Time;
@@ -26,6 +28,7 @@ impl Node {
             | RequestMessage::Ended(..)
             | RequestMessage::Status(..)
             | RequestMessage::Robots(..)
+            | RequestMessage::HaltRecords(..)
             | RequestMessage::Halts(..) => {
                 if self.config.is_witness(from) {
                     self.parts.client.receive(from, message, now);
@@ -46,7 +49,14 @@ impl Node {
                 Some(end) => RequestMessage::Ended(task, end),
                 None => return,
             },
-            RequestMessage::ListHalts(_) | RequestMessage::Explain(..) if !self.is_ready() => return,
+            RequestMessage::ListHalts(_) | RequestMessage::Explain(..) | RequestMessage::DescribeHalts(_)
+                if !self.is_ready() =>
+            {
+                return;
+            }
+            RequestMessage::DescribeHalts(number) => {
+                RequestMessage::HaltRecords(number, self.halts_for(from))
+            }
             RequestMessage::Explain(number, task) => {
                 RequestMessage::Status(number, task, self.status_of(now, from, task))
             }
@@ -130,6 +140,19 @@ impl Node {
             robot: state.robot,
             waiting: why.map(|why| why.describe(&|id| id.to_string())),
         })
+    }
+
+    fn halts_for(&self, from: NodeId) -> Result<Vec<Halt>, Refusal> {
+        if !self.parts.rights.allow(from, Some(Right::List)) {
+            return Err(Refusal::NotAllowed(Some(Right::List)));
+        }
+        let halts = self.halts();
+        match encode(&halts).len() + HEAD <= self.config.limits.message() {
+            true => Ok(halts),
+            false => Err(Refusal::Other(
+                "the halts in force do not fit into one message: list them at a witness".into(),
+            )),
+        }
     }
 
     /// The answer, if there is one now.

@@ -28,8 +28,8 @@ const ABANDONED: Duration = Duration::from_secs(5);
 const LONGEST_PAUSE: Duration = Duration::from_secs(2);
 /// The most requests of each kind that are sent. Others wait for room, but for those that stop robots.
 const MOST: usize = 4_096;
-/// The most bytes that a frame adds to an order.
-const HEAD: usize = 32;
+/// The most bytes that a frame adds to an order or an answer.
+pub(crate) const HEAD: usize = 32;
 /// A node asks again for the end of a task after this many heartbeats.
 pub(super) const RENEWAL: u32 = 5;
 
@@ -43,6 +43,7 @@ pub(crate) struct Client {
     next: Option<Repeat>,
     ends: SortedMap<TaskId, Request<Result<TaskEnd, Refusal>>>,
     statuses: SortedMap<TaskId, Request<Result<TaskStatus, Refusal>>>,
+    halts: Option<Request<Result<Vec<Halt>, Refusal>>>,
     list: Option<List>,
     next_sweep: Repeat,
     /// What this node asks of the witness on it.
@@ -170,6 +171,8 @@ impl Client {
             self.statuses
                 .retain(|_, request| now.since(request.asked) < ABANDONED);
         }
+        self.halts
+            .take_if(|request| now.since(request.asked) >= ABANDONED);
         self.list.take_if(|list| now.since(list.asked) >= ABANDONED);
     }
 
@@ -212,6 +215,11 @@ impl Client {
                 let request = self.statuses.get_mut(&task);
                 if let Some(request) = request.filter(|it| it.first.as_micros() == number) {
                     request.answers.insert(from, (now, status));
+                }
+            }
+            RequestMessage::HaltRecords(number, halts) => {
+                if let Some(request) = self.halts.as_mut().filter(|it| it.first.as_micros() == number) {
+                    request.answers.insert(from, (now, halts));
                 }
             }
             RequestMessage::Robots(number, after, page) => {
@@ -414,10 +422,7 @@ impl ClientHandler<'_> {
     }
 
     pub(crate) fn ask_for_status(&mut self, now: Time, task: TaskId) -> Result<Option<TaskStatus>, Refusal> {
-        let (retry, leader) = (self.live_config.retry, self.leader);
-        if let Some(leader) = leader.filter(|it| self.me.knows_lack(*it, Features::PROGRESS)) {
-            return Err(Refusal::Unsupported(leader));
-        }
+        let (retry, leader) = (self.live_config.retry, self.leader_that_explains()?);
         let client = &mut *self.client;
         client.sweep(now);
         if client.statuses.len() >= MOST && !client.statuses.contains_key(&task) {
@@ -436,6 +441,34 @@ impl ClientHandler<'_> {
             self.ask(leader, Class::Control, &message);
         }
         Ok(None)
+    }
+
+    pub(crate) fn ask_for_halts(&mut self, now: Time) -> Result<Option<Vec<Halt>>, Refusal> {
+        let (retry, leader) = (self.live_config.retry, self.leader_that_explains()?);
+        self.client.sweep(now);
+        let request = self.client.halts.get_or_insert(Request::new(now));
+        request.asked = now;
+        if let Some((_, halts)) = request.answers.values().next().cloned() {
+            self.client.halts = None;
+            return halts.map(Some);
+        }
+        if let Some(leader) = leader
+            && request.is_due(now, retry, LONGEST_PAUSE)
+        {
+            let message = RequestMessage::DescribeHalts(request.first.as_micros());
+            self.ask(leader, Class::Control, &message);
+        }
+        Ok(None)
+    }
+
+    /// Returns the leader, unless it runs a build that answers no questions about tasks and halts.
+    fn leader_that_explains(&self) -> Result<Option<NodeId>, Refusal> {
+        match self.leader {
+            Some(leader) if self.me.knows_lack(leader, Features::PROGRESS) => {
+                Err(Refusal::Unsupported(leader))
+            }
+            leader => Ok(leader),
+        }
     }
 
     pub(crate) fn ask_for_list(&mut self, now: Time) -> Result<Option<Vec<RobotStatus>>, Refusal> {

@@ -7,7 +7,7 @@ use core::time::Duration;
 use serde::{Deserialize, Serialize};
 
 use super::answers::{RobotStatus, TaskEnd, TaskStatus};
-use crate::halt::HaltId;
+use crate::halt::{Halt, HaltId};
 use crate::ids::{RobotId, TaskId};
 use crate::orders::{Order, Progress, Refusal};
 
@@ -38,6 +38,9 @@ pub(crate) enum RequestMessage {
     /// Asks the leader how a task stands, under a number that the answer repeats.
     Explain(u64, TaskId),
     Status(u64, TaskId, Result<TaskStatus, Refusal>),
+    /// Asks the leader for the whole records of the halts in force, under a number that the answer repeats.
+    DescribeHalts(u64),
+    HaltRecords(u64, Result<Vec<Halt>, Refusal>),
 }
 
 #[cfg(test)]

@@ -1,4 +1,4 @@
-//! Any node is a client of the witnesses: it sends them orders, and asks about tasks and robots.
+//! Any node is a client of the witnesses: it sends them orders, and asks about tasks, robots and halts.
 //!
 //! As with [`Node::give_order`](crate::Node::give_order), the application repeats its call until that has the answer. The
 //! node repeats the frame only within such a call, so a request that no witness has taken never acts after its caller has given
@@ -11,6 +11,6 @@ mod message;
 mod witness;
 
 pub use answers::{RobotStatus, TaskEnd, TaskStatus};
-pub(crate) use client::{Client, ClientHandler};
+pub(crate) use client::{Client, ClientHandler, HEAD};
 pub(crate) use message::{KIND, RequestMessage};
 pub(crate) use witness::Awaited;

@@ -57,14 +57,17 @@ impl IdentityHandler<'_> {
         }
         let patience = self.config.suspicion * PATIENCE;
         let known = self.lineage.attempt.take();
-        let is_current =
-            |it: &Attempt| it.key == order.key() && (it.decree.is_some() || now.since(it.asked) < patience);
+        let is_current = |it: &Attempt| {
+            it.key == order.key()
+                && (it.decree.is_some() || it.founders.is_some() || now.since(it.asked) < patience)
+        };
         let mut attempt = known.filter(is_current).unwrap_or(Attempt {
             key: order.key(),
             since: now,
             asked: now,
             repeat: Repeat::at(now),
             decree: None,
+            founders: None,
             is_done: false,
         });
         attempt.asked = now;
@@ -96,8 +99,9 @@ impl IdentityHandler<'_> {
         if now.since(attempt.since) < self.config.suspicion {
             return Advance::Progress(Box::new(Stage::Waiting.into()));
         }
-        match self.plan_identity(source, now) {
+        match self.plan_identity(source, attempt.founders.clone(), now) {
             Ok(decree) => {
+                attempt.founders = source.is_none().then(|| decree.1.clone());
                 (attempt.decree, attempt.since, attempt.repeat) = (Some(decree), now, Repeat::at(now));
                 Advance::Progress(Box::new(Stage::Waiting.into()))
             }
@@ -106,7 +110,12 @@ impl IdentityHandler<'_> {
         }
     }
 
-    fn plan_identity(&self, source: Option<NodeId>, now: Time) -> Result<(Identity, Edition), Obstacle> {
+    fn plan_identity(
+        &self,
+        source: Option<NodeId>,
+        founders: Option<Edition>,
+        now: Time,
+    ) -> Result<(Identity, Edition), Obstacle> {
         let (lineage, own) = (&*self.lineage, self.card(now));
         let is_fresh = |node: NodeId| now.since(lineage.peers[&node].heard) <= self.config.suspicion;
         let others = lineage
@@ -118,7 +127,7 @@ impl IdentityHandler<'_> {
         let Some(source) = source else {
             // An observer may still have the witnesses of a former fleet, so the robots say who the first ones are.
             let first = cards.values().next().map_or(&own.edition, |card| &card.edition);
-            return plan::found(&cards, first.clone(), new);
+            return plan::found(&cards, first, founders, new);
         };
         plan::recover(&cards, source, new)
     }

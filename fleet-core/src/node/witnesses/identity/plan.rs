@@ -24,10 +24,12 @@ fn listed(nodes: impl Iterator<Item = NodeId>) -> String {
     Vec::from_iter(nodes.map(|node| node.to_string())).join(", ")
 }
 
-/// Plans a new fleet with the `first` witnesses of the settings. `new` has the numbers that were drawn for it.
+/// Plans a new fleet with the `first` witnesses of the settings. `new` has the numbers that were drawn for it. If the
+/// seats are vacant, an earlier try of the same order may have `chosen` the witnesses already.
 pub(super) fn found(
     cards: &Cards<'_>,
-    first: Edition,
+    first: &Edition,
+    chosen: Option<Edition>,
     new: Identity,
 ) -> Result<(Identity, Edition), Obstacle> {
     if let Some((node, _)) = cards.iter().find(|(_, card)| card.majority > Majority::Absent) {
@@ -40,21 +42,51 @@ pub(super) fn found(
             "{node} has the data folder of a fleet. To go on with that fleet, start its witnesses or recover it. To found a new one, first switch {node} off or move its folder aside"
         )));
     }
-    let is_there = |node: NodeId| cards.get(&node).is_some_and(|card| card.edition == first);
-    if !first.quorum().is_majority(is_there) {
-        let missing = listed(first.witnesses.iter().copied().filter(|node| !is_there(*node)));
+    let is_there = |node: NodeId| cards.get(&node).is_some_and(|card| card.edition == *first);
+    let edition = match first.witnesses == Edition::VACANT {
+        true => chosen.map_or_else(|| fill_seats(cards, first), Ok)?,
+        false => first.clone(),
+    };
+    if !edition.quorum().is_majority(is_there) {
+        let missing = listed(edition.witnesses.iter().copied().filter(|node| !is_there(*node)));
         return Err(Obstacle::ForNow(format!(
             "most of the first witnesses must run, with the same list of witnesses: start {missing}"
         )));
     }
-    let founders = first.witnesses.iter().filter(|node| is_there(**node));
+    let founders = edition.witnesses.iter().filter(|node| is_there(**node));
     let identity = Identity {
         is_founded: true,
         newcomers: founders.map(|node| (*node, cards[node].process)).collect(),
-        edition: first.number,
+        edition: edition.number,
         ..new
     };
-    Ok((identity, first))
+    Ok((identity, edition))
+}
+
+/// Gives the `vacant` seats to robots that run. A seat that is left over keeps its name, and the succession fills it later.
+fn fill_seats(cards: &Cards<'_>, vacant: &Edition) -> Result<Edition, Obstacle> {
+    let offers = || {
+        let all = cards.iter();
+        all.filter(|(_, card)| card.offers_seat && card.edition == *vacant)
+    };
+    // Witnesses must share their settings, so those of most robots count.
+    let sharing = |setup: u32| offers().filter(move |(_, card)| card.setup == setup);
+    let setups = offers().map(|(_, card)| card.setup);
+    let setup = setups.max_by_key(|setup| (sharing(*setup).count(), *setup));
+    let robots = Vec::from_iter(setup.into_iter().flat_map(sharing).map(|(node, _)| *node));
+    let seats = vacant.witnesses.len();
+    if robots.len() * 2 <= seats {
+        return Err(Obstacle::ForNow(format!(
+            "too few robots run that can become witnesses: the fleet needs {}, with the same settings",
+            seats / 2 + 1
+        )));
+    }
+    let left_over = vacant.witnesses.iter().copied().skip(robots.len());
+    Ok(Edition {
+        number: vacant.number.saturating_add(1),
+        witnesses: robots.iter().copied().take(seats).chain(left_over).collect(),
+        ..vacant.clone()
+    })
 }
 
 /// Plans the recovery of the fleet of `source`. `new` has the numbers that were drawn for it.

@@ -59,6 +59,8 @@ pub(super) struct Attempt {
     pub(super) repeat: Repeat,
     /// `None` while the node collects cards.
     pub(super) decree: Option<(Identity, Edition)>,
+    /// The witnesses of its first decree. They may have taken it unheard, so a later decree must not name others.
+    pub(super) founders: Option<Edition>,
     pub(super) is_done: bool,
 }
 
