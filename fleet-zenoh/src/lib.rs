@@ -10,11 +10,16 @@ mod blocklist;
 #[cfg(feature = "tls")]
 pub mod certs;
 mod clock;
+mod discovery;
 pub mod key;
 pub mod link;
 pub mod offload;
+mod own_address;
 mod patches;
+#[cfg(feature = "site")]
+pub mod prelude;
 mod presence;
+mod protocol;
 pub mod quality;
 #[cfg(feature = "ros2")]
 pub mod ros2;
@@ -36,6 +41,7 @@ pub use access::Access;
 pub use arrivals::Arrivals;
 pub use blocklist::Blocklist;
 pub use clock::monotonic;
+pub use discovery::Discovery;
 pub use fleet_core;
 pub use key::{FleetId, FleetIdError};
 pub use presence::{Change, Presence};

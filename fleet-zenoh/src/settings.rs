@@ -7,6 +7,9 @@ use std::time::Duration;
 
 use zenoh::{Config, Session, Wait};
 
+use crate::discovery::{self, Discovery};
+use crate::own_address::without_own;
+use crate::protocol::Quic;
 #[cfg(feature = "tls")]
 use crate::tls::Tls;
 
@@ -22,6 +25,8 @@ const ATTEMPT: Duration = Duration::from_millis(6500);
 const SESSIONS: usize = 16_384;
 /// What a silent router has parted comes together within 3 s, and a client soon tries its next router.
 const ROUTED_ATTEMPT: Duration = Duration::from_secs(2);
+/// The option of an endpoint that makes Zenoh compare the host with the certificate.
+const CHECKS_HOST: &str = "verify_name_on_connect";
 /// The queues of the priorities that frames have.
 const QUEUES: [&str; 6] = [
     "transport/link/tx/queue/size/real_time",
@@ -53,11 +58,16 @@ pub struct ZenohSettings {
     /// The part of the node in Zenoh's network. The default is [`Mode::Peer`].
     pub mode: Mode,
     /// Addresses at which other nodes can connect, as `tcp/<address>:<port>`; with certificates `tls/<address>:<port>`.
-    /// Empty by default: then no node can connect to this one.
+    /// `quic/<address>:<port>` works in both cases. Empty by default: then only [`discovery`](Self::discovery) lets other nodes
+    /// connect to this one, at a free port.
     pub listen: Vec<String>,
     /// Addresses that the node connects to, as `tcp/<host>:<port>`; with certificates `tls/<host>:<port>`. The node
-    /// retries for ever if a link cannot be opened or is lost.
+    /// skips its own address, and retries for ever if a link cannot be opened or is lost. `quic/<host>:<port>` works too, but over a radio prefer
+    /// [`discovery`](Self::discovery), which restores such a link sooner.
     pub connect: Vec<String>,
+    /// How the node finds the others of its fleet, with which it then keeps QUIC links. These need no patch of Zenoh.
+    /// Only [`open`](Self::open) starts discovery: [`config`](Self::config) cannot express it. `None` by default.
+    pub discovery: Option<Discovery>,
     /// Time until the node retries a link that is lost or could not be opened. At least 1 ms; the default is 250 ms.
     pub retry: Duration,
     /// How long one attempt to connect may take. It is raised to two leases, and a client or router takes at most 2 s
@@ -67,7 +77,8 @@ pub struct ZenohSettings {
     /// Silence of this node after which the **other end** gives up the link. This node goes by the lease of the other
     /// end, so set both. At least 20 ms; the default is 1 s. Zenoh's own default is 10 s, and the router of ROS 2 has 60 s.
     pub lease: Duration,
-    /// Whether the node looks for peers by multicast on the local network. Off by default.
+    /// Whether Zenoh's own scouting looks for peers on the local network. Off by default. Prefer [`discovery`](Self::discovery):
+    /// scouting misses an interface that comes late or changes its address, and restores a lost link only after seconds.
     pub multicast: bool,
     /// Whether peers tell each other of further peers, and connect to these. Off by default. If such a link breaks, it
     /// is not opened again by itself. So name the nodes that this one must always reach in [`connect`](Self::connect).
@@ -120,13 +131,16 @@ pub enum SettingsError {
     Protocol {
         /// The name of the setting.
         field: &'static str,
-        /// The protocol of all links: `tls` with certificates, otherwise `tcp`.
+        /// The protocol of all links but those over QUIC: `tls` with certificates, otherwise `tcp`.
         protocol: &'static str,
         /// The address that was given.
         is: String,
         /// How to correct the address; may be empty.
         hint: &'static str,
     },
+    /// The settings of discovery are wrong, for this reason.
+    #[error("discovery {0}")]
+    Discovery(String),
     /// Zenoh refuses a setting.
     #[error("`{field}` is no setting: {source}")]
     Field {
@@ -154,6 +168,7 @@ impl Default for ZenohSettings {
             mode: Mode::Peer,
             listen: Vec::new(),
             connect: Vec::new(),
+            discovery: None,
             retry: Duration::from_millis(250),
             attempt: ATTEMPT,
             lease: Duration::from_secs(1),
@@ -183,6 +198,7 @@ impl ZenohSettings {
             }
         }
         self.check_protocol()?;
+        self.check_discovery()?;
         let mut config = Config::default();
         for (field, value) in self.fields() {
             config
@@ -210,16 +226,20 @@ impl ZenohSettings {
     /// # Errors
     /// As [`open`](Self::open), and if a client gave up.
     pub fn open_unless(&self, ends: impl Fn() -> bool) -> Result<Session, SettingsError> {
-        if self.mode == Mode::Client && self.connect.is_empty() && !self.multicast {
+        if self.mode == Mode::Client && self.connect.is_empty() && !self.multicast && self.discovery.is_none()
+        {
             return Err(SettingsError::Nobody);
         }
-        match self.is_secure() {
-            #[cfg(feature = "tls")]
-            true => crate::patches::report_for_tls(),
-            _ => crate::patches::report_for_tcp(),
+        crate::patches::report_for(self.listen.iter().chain(&self.connect));
+        if self.multicast || self.gossip {
+            crate::patches::report_for([if self.is_secure() { "tls/" } else { "tcp/" }]);
         }
+        let settings = ZenohSettings {
+            connect: without_own(&self.connect, &self.listen),
+            ..self.clone()
+        };
         loop {
-            let opened = self.try_to_open()?;
+            let opened = settings.try_to_open()?;
             if opened.is_ok() || self.mode != Mode::Client || ends() {
                 return opened.map_err(SettingsError::Open);
             }
@@ -229,8 +249,12 @@ impl ZenohSettings {
 
     fn try_to_open(&self) -> Result<zenoh::Result<Session>, SettingsError> {
         let config = self.config()?;
+        let open = || match &self.discovery {
+            Some(discovery) => discovery::open(config, discovery, self.quic(), self.retry),
+            None => zenoh::open(config).wait(),
+        };
         let opened = thread::scope(|scope| {
-            let opening = thread::Builder::new().spawn_scoped(scope, || zenoh::open(config).wait());
+            let opening = thread::Builder::new().spawn_scoped(scope, open);
             opening.map(|opening| opening.join())
         });
         opened?.map_or_else(|panic| resume_unwind(panic), Ok)
@@ -244,9 +268,10 @@ impl ZenohSettings {
             ("tcp", ": for TLS set `tls`, of the feature `tls`")
         };
         for (field, endpoints) in [("listen", &self.listen), ("connect", &self.connect)] {
-            let other = endpoints
-                .iter()
-                .find(|is| is.split_once('/').is_some_and(|(of, _)| of != protocol));
+            let other = endpoints.iter().find(|is| {
+                is.split_once('/')
+                    .is_some_and(|(of, _)| of != protocol && of != "quic")
+            });
             if let Some(is) = other.cloned() {
                 return Err(SettingsError::Protocol {
                     field,
@@ -257,6 +282,64 @@ impl ZenohSettings {
             }
         }
         Ok(())
+    }
+
+    fn check_discovery(&self) -> Result<(), SettingsError> {
+        let Some(discovery) = &self.discovery else {
+            return Ok(());
+        };
+        let wrong_seed = discovery
+            .seeds
+            .iter()
+            .find(|seed| discovery.parse_seed(seed).is_none());
+        let is_unreachable =
+            |endpoint: &&String| endpoint.starts_with("quic/") && !endpoint.starts_with("quic/0.0.0.0:");
+        Err(SettingsError::Discovery(
+            match (wrong_seed, self.listen.iter().find(is_unreachable)) {
+                _ if self.mode == Mode::Client => {
+                    "is for peers and routers: a client has only one link".to_owned()
+                }
+                _ if discovery.port == 0 => "needs a fixed port, not 0".to_owned(),
+                (Some(seed), _) => {
+                    format!("takes seeds as HOST or HOST:PORT, with a name or an IPv4 address, not '{seed}'")
+                }
+                (_, Some(endpoint)) => format!(
+                    "must accept links at all addresses: listen at quic/0.0.0.0:PORT, not at '{endpoint}'"
+                ),
+                (None, None) => return Ok(()),
+            },
+        ))
+    }
+
+    fn quic(&self) -> Quic {
+        if self.is_secure() {
+            Quic::Secure
+        } else {
+            Quic::Plain
+        }
+    }
+
+    /// Discovery turns off the check of the host in a certificate. A listed address keeps it.
+    fn connect_endpoint(&self, endpoint: &str) -> String {
+        let endpoint = self.quic().translate(endpoint);
+        match self.is_secure() && self.discovery.is_some() && !endpoint.contains(CHECKS_HOST) {
+            true => format!(
+                "{endpoint}{}{CHECKS_HOST}=true",
+                if endpoint.contains('#') { ';' } else { '#' }
+            ),
+            false => endpoint,
+        }
+    }
+
+    /// Where the session listens. With discovery it needs a port for QUIC, unless its certificate lets nobody connect to it.
+    fn listen_endpoints(&self) -> Vec<String> {
+        let lacks_port = self.discovery.as_ref().is_some_and(|it| it.accepts)
+            && !self.listen.iter().any(|it| it.starts_with("quic/"));
+        #[cfg(feature = "tls")]
+        let lacks_port = lacks_port && self.tls.as_ref().is_none_or(Tls::names_host);
+        let listed = self.listen.iter().map(String::as_str);
+        let all = listed.chain(lacks_port.then_some("quic/0.0.0.0:0"));
+        all.map(|endpoint| self.quic().translate(endpoint)).collect()
     }
 
     #[cfg(feature = "tls")]
@@ -283,10 +366,11 @@ impl ZenohSettings {
             Mode::Peer => self.attempt,
         };
         let attempt = attempt.max(self.lease.saturating_mul(2)).as_millis();
+        let connect = Vec::from_iter(self.connect.iter().map(|it| self.connect_endpoint(it)));
         let mut fields = vec![
             ("mode", format!("{mode:?}")),
-            ("listen/endpoints", format!("{:?}", self.listen)),
-            ("connect/endpoints", format!("{:?}", self.connect)),
+            ("listen/endpoints", format!("{:?}", self.listen_endpoints())),
+            ("connect/endpoints", format!("{connect:?}")),
             ("connect/timeout_ms", tries.to_owned()),
             ("connect/exit_on_failure", "false".to_owned()),
             (
@@ -328,7 +412,11 @@ impl ZenohSettings {
             fields.push(("transport/link/tx/batch_size", bytes.to_string()));
         }
         #[cfg(feature = "tls")]
-        fields.extend(self.tls.iter().flat_map(Tls::fields));
+        fields.extend(
+            self.tls
+                .iter()
+                .flat_map(|tls| tls.fields(self.discovery.is_none())),
+        );
         fields
     }
 }

@@ -16,12 +16,13 @@ use crate::key::FleetId;
 /// The certificate of this node, and the list of all valid ones. With it, links use TLS 1.3 with certificates at both
 /// ends.
 ///
-/// A node connects only if the other end's certificate names the address. Only [allowed](crate::access) messages pass.
+/// A node connects only if the other end's certificate names the address. A node that was [discovered](crate::Discovery)
+/// may name any host, since its address can change. Only [allowed](crate::access) messages pass.
 /// A link closes when the certificate at its other end expires.
 ///
 /// A session reads certificate and key again for each link. So the files must stay where they are, and you can replace
 /// them with [renewed](crate::certs::Authority::renew) ones at any time. Without the [fix](crate::has_tls_fix) for TLS
-/// links, a session that listens reads them only at its start.
+/// links, a session that listens reads them only at its start. So does one that listens for QUIC links.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub struct Tls {
@@ -37,6 +38,7 @@ pub struct Tls {
     identity: Identity,
     begins: UtcTime,
     expires: UtcTime,
+    names_host: bool,
     names_address: bool,
 }
 
@@ -110,7 +112,11 @@ impl Tls {
         let identity = name.parse().map_err(|error| unfit(&certificate, error))?;
         let expires = UtcTime::from_secs(own.validity().not_after.timestamp());
         let hosts = own.subject_alternative_name().ok().flatten();
-        let mut hosts = hosts.iter().flat_map(|hosts| &hosts.value.general_names);
+        let mut hosts = hosts
+            .iter()
+            .flat_map(|hosts| &hosts.value.general_names)
+            .peekable();
+        let names_host = hosts.peek().is_some();
         let names_address = hosts.any(|host| matches!(host, GeneralName::IPAddress(_)));
         Ok(Tls {
             certificate,
@@ -120,6 +126,7 @@ impl Tls {
             identity,
             begins: UtcTime::from_secs(own.validity().not_before.timestamp()),
             expires,
+            names_host,
             names_address,
         })
     }
@@ -177,20 +184,28 @@ impl Tls {
             .ok_or_else(|| unfit(&self.authority, "this authority has not signed the access list"))
     }
 
-    /// What Zenoh is told.
-    pub(crate) fn fields(&self) -> Vec<(&'static str, String)> {
+    /// Whether the certificate names any host. Only then can other nodes connect to its holder.
+    pub(crate) const fn names_host(&self) -> bool {
+        self.names_host
+    }
+
+    /// What Zenoh is told. `checks_host` says whether the other end's certificate must name the address.
+    pub(crate) fn fields(&self, checks_host: bool) -> Vec<(&'static str, String)> {
         let file = |path: &Path| format!("{:?}", path.display().to_string());
         let yes = || "true".to_owned();
         vec![
             // Links that gossip or multicast finds as well.
-            ("transport/link/protocols", r#"["tls"]"#.to_owned()),
+            ("transport/link/protocols", r#"["tls", "quic"]"#.to_owned()),
             ("transport/link/tls/root_ca_certificate", file(&self.authority)),
             ("transport/link/tls/listen_certificate", file(&self.certificate)),
             ("transport/link/tls/listen_private_key", file(&self.key)),
             ("transport/link/tls/connect_certificate", file(&self.certificate)),
             ("transport/link/tls/connect_private_key", file(&self.key)),
             ("transport/link/tls/enable_mtls", yes()),
-            ("transport/link/tls/verify_name_on_connect", yes()),
+            (
+                "transport/link/tls/verify_name_on_connect",
+                checks_host.to_string(),
+            ),
             ("transport/link/tls/close_link_on_expiration", yes()),
             ("access_control", self.access.rules()),
         ]

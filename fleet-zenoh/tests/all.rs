@@ -1,11 +1,15 @@
 //! All tests of this crate, as one program: each further program would have to be linked, and would run after the others.
 
+#[cfg(feature = "site")]
+mod async_body;
 #[cfg(feature = "tls")]
 mod audit;
 #[cfg(feature = "tls")]
 mod busy;
 #[cfg(feature = "tls")]
 mod certs;
+#[cfg(feature = "tls")]
+mod discovery;
 #[path = "shared/folder.rs"]
 mod folder;
 #[path = "../../fleet-core/tests/shared/left_out.rs"]

@@ -22,6 +22,8 @@ use super::{Audit, AuditRecord};
 use crate::access::Access;
 
 const ACCEPTING: &str = "zenoh_link_tls::unicast";
+const ACCEPTING_QUIC: &str = "zenoh_link_quic::unicast";
+const REFUSING_QUIC: &str = "zenoh_link_commons::quic::unicast";
 const EXPIRING: &str = "zenoh_link_commons::tls::expiration";
 const CONNECTING: &str = "zenoh::net::runtime::orchestrator";
 const RULES: &str = "zenoh::net::routing::interceptor::access_control";
@@ -120,6 +122,8 @@ impl Watch {
     pub fn layer<S: Subscriber + for<'a> LookupSpan<'a>>(self) -> impl Layer<S> {
         let targets = Targets::new()
             .with_target(ACCEPTING, LevelFilter::DEBUG)
+            .with_target(ACCEPTING_QUIC, LevelFilter::DEBUG)
+            .with_target(REFUSING_QUIC, LevelFilter::WARN)
             .with_target(EXPIRING, LevelFilter::WARN)
             .with_target(CONNECTING, LevelFilter::TRACE)
             .with_target(RULES, LevelFilter::TRACE);
@@ -128,7 +132,7 @@ impl Watch {
 
     fn see(&self, target: &str, text: &str) {
         match target {
-            ACCEPTING => self.see_accepting(text),
+            ACCEPTING | ACCEPTING_QUIC | REFUSING_QUIC => self.see_accepting(text),
             CONNECTING => self.see_connecting(text),
             RULES => self.see_rules(text),
             _ => {
@@ -148,10 +152,11 @@ impl Watch {
         {
             return self.refuse("unknown", "link", &format!("{}; from {from}", reason(error)));
         }
-        if let Some(error) = text.strip_suffix(". Hint: increase the system open file limit.") {
-            return self.refuse("unknown", "link", reason(error));
+        if let Some(error) = text.strip_suffix(" Hint: increase the system open file limit.") {
+            return self.refuse("unknown", "link", reason(error.trim_end_matches('.')));
         }
-        let Some(accepted) = text.strip_prefix("Accepted TLS connection on ") else {
+        let accepted = text.strip_prefix("Accepted TLS connection on ");
+        let Some(accepted) = accepted.or_else(|| text.strip_prefix("Accepted QUIC connection on ")) else {
             return;
         };
         let Some((addresses, name)) = accepted.split_once(". Common Name: ") else {

@@ -6,7 +6,7 @@ use fleet_core::drive::NodeAccess;
 use fleet_core::{NodeId, Time};
 use tracing::warn;
 
-use super::news::list;
+use super::log::list;
 use crate::Handle;
 
 /// The time between two looks. A node that has just started states within it that it follows.

@@ -1,5 +1,6 @@
 //! From the settings to a running robot.
 
+use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 use std::sync::mpsc::channel;
@@ -9,20 +10,21 @@ use std::time::Duration;
 use fleet_core::journal::Journal;
 use fleet_core::movement::Footprint;
 use fleet_core::urgency::PriorityScheme;
-use fleet_core::{Body, Driver, Event, Node, Place, RobotId, Turn};
-use fleet_site::settings::{RobotTable, Settings};
+use fleet_core::{Body, Driver, Event, Node, Place, PriceList, RobotId, Turn};
+use fleet_site::settings::{RobotTable, Settings, SettingsFile};
 use fleet_site::{Wrong, names};
 use tracing::{error, warn};
 
 use super::access::AccessList;
-use super::fleet::{Inbox, Letterbox};
+use super::fleet::{Board, Reporter};
 use super::given_names::GivenNames;
 use super::handshake::wrong_certificate;
 use super::links::Neighbours;
+use super::log::WATCHDOG_ASSUMED;
 use super::map::{self, Follower, OnMap, Planner, RobotMap};
 use super::member::{Member, Network};
 use super::node::{self, Disk};
-use super::{Error, ErrorKind, Fleet, first_witnesses, keys, news, session, traffic};
+use super::{Error, ErrorKind, Fleet, first_witnesses, keys, read_settings, session, traffic};
 use crate::link::Metered;
 use crate::{FleetId, Runner, Seat, Tls, ZenohSettings, ZenohTransport, monotonic};
 
@@ -70,7 +72,40 @@ pub struct Joiner {
 }
 
 impl Joiner {
-    /// Checks the settings and the certificate, and restores the robot's node from its journal.
+    /// Prepares the robot with this `name`, which can do these `actions`, for a `fleet` without servers and without a settings
+    /// file. The robot finds the others on the local network, and waits until a person has [founded](Fleet::found) the fleet.
+    ///
+    /// It has no certificate, so use this only on a network that you trust. Its journal is in the folder `fleet-data`.
+    ///
+    /// # Errors
+    /// If a name is not valid, and as [`new`](Self::new).
+    pub fn named(fleet: &str, name: &str, actions: &[&str]) -> Result<Self, Error> {
+        let mut file = SettingsFile::default();
+        (file.fleet, file.robot.id) = (Some(fleet.to_owned()), Some(name.to_owned()));
+        file.robot.actions = actions.iter().map(|action| (*action).to_owned()).collect();
+        (file.link.discover, file.succession.require_founding) = (true, true);
+        Joiner::of(&Settings::of(file)?)
+    }
+
+    /// Prepares the robot with this `name` from a settings file, which all robots of a fleet can share. The variables
+    /// `FLEET_CERTS` and `FLEET_KEY_FILE` override the file.
+    ///
+    /// # Errors
+    /// If the file cannot be read, and as [`of`](Self::of).
+    pub fn read(settings: impl AsRef<Path>, name: &str) -> Result<Self, Error> {
+        Joiner::of(&read_settings(settings.as_ref(), Some(name))?)
+    }
+
+    /// Opens the map that `settings` name, if they name one, and goes on as [`new`](Self::new).
+    ///
+    /// # Errors
+    /// If the map cannot be read, and as `new`.
+    pub fn of(settings: &Settings) -> Result<Self, Error> {
+        Joiner::new(settings, &RobotMap::open(settings)?)
+    }
+
+    /// Checks the settings and the certificate, and restores the robot's node from its journal. Take this way if your body needs
+    /// the `map` too.
     ///
     /// # Errors
     /// Names the setting that is wrong. Also if another process has the journal.
@@ -180,6 +215,11 @@ impl Joiner {
         self
     }
 
+    pub(super) fn price_list(&self) -> PriceList {
+        // The prices were checked when the robot was made from the table.
+        self.table.price_list().ok().flatten().unwrap_or_default()
+    }
+
     /// Only the programs of a site may use this.
     #[doc(hidden)]
     pub fn disk(&self) -> super::disk::DiskWatch {
@@ -199,6 +239,7 @@ impl Joiner {
         if link.connect.is_empty()
             && link.listen.is_empty()
             && !link.multicast
+            && link.discovery.is_none()
             && !self.node.config().is_witness(id.node())
         {
             error!(
@@ -221,13 +262,13 @@ impl Joiner {
         let tell = Arc::new(tell);
         let wake = Arc::downgrade(&tell);
         let measured = neighbours.clone();
-        let inbox = Inbox::default();
-        let letterbox = Letterbox(inbox.clone());
+        let board = Board::new();
+        let reporter = Reporter(board.clone());
         let on_event = move |event: Event, turn: &mut Turn<'_>| {
             given_names.follow(&event, turn.node);
             names::note_event(&event, turn.node);
             if event == Event::WatchdogAssumed {
-                warn!("{}", news::WATCHDOG_ASSUMED);
+                warn!("{WATCHDOG_ASSUMED}");
             }
             on_event(&event, turn);
 
@@ -239,7 +280,7 @@ impl Joiner {
                 let _ = thread::Builder::new().spawn(look);
             }
             access.follow(&event, turn.node);
-            letterbox.follow(&event);
+            reporter.follow(&event, turn.node);
             if matches!(event, Event::Joined { .. } | Event::Witnesses(_)) {
                 // A newcomer has only now learned who the witnesses are.
                 let others = turn
@@ -261,7 +302,7 @@ impl Joiner {
             .map_err(no_thread)?;
         let follower = Follower::new(&map, &session, &fleet, id, self.has_rules);
         let network = Network {
-            fleet: Fleet::new(id, runner.handle(), inbox).map_err(no_thread)?,
+            fleet: Fleet::new(id, runner.handle(), board).map_err(no_thread)?,
             fleet_id: fleet,
             runner,
             events,

@@ -17,7 +17,7 @@ use super::holdouts::Holdouts;
 use super::links::{Following, Neighbours};
 use super::map::{Follower, OnMap};
 use super::node::{self, Calendar, Running};
-use super::{Error, ErrorKind, Fleet, news, robot_name};
+use super::{Error, ErrorKind, Fleet, log, robot_name};
 use crate::{FleetId, Handle, monotonic};
 
 /// How long a robot that has given all back waits until the witnesses have noted that.
@@ -26,6 +26,9 @@ const NOTED: Duration = Duration::from_secs(5);
 const HANDOVER: Duration = Duration::from_secs(60);
 /// The shortest time between two warnings that the body has left its granted floor.
 const STRAYS: Duration = Duration::from_secs(10);
+
+/// The time between two looks at the halts that hold a halted robot.
+const HALT_LOOK: Duration = Duration::from_millis(250);
 
 /// The node's thread, and the session that it uses.
 pub(super) struct Network {
@@ -70,6 +73,8 @@ pub struct Member<B: Body> {
     failure: Option<String>,
     /// When the robot last warned that its body has left its granted floor.
     strayed: Option<Time>,
+    /// When to look next which halts hold the robot, while it is halted.
+    next_halt_look: Option<Time>,
 }
 
 impl<B: Body> Member<B> {
@@ -93,6 +98,7 @@ impl<B: Body> Member<B> {
             draining: None,
             failure: None,
             strayed: None,
+            next_halt_look: None,
         }
     }
 
@@ -128,6 +134,7 @@ impl<B: Body> Member<B> {
         self.calendar.keep(&node);
         self.following.keep(&node);
         self.holdouts.look(self.now(), &mut node);
+        self.look_at_halts(&events, &node);
         Some(events)
     }
 
@@ -151,7 +158,7 @@ impl<B: Body> Member<B> {
     pub fn run(mut self, stop: &AtomicBool) -> Result<(), Error> {
         let (name, mut standstill) = (self.name.clone(), None);
         while let Some(events) = self.step() {
-            events.iter().for_each(|event| news::log(&name, event));
+            events.iter().for_each(|event| log::event(&name, event));
             if self.standstill() != standstill {
                 standstill = self.standstill();
                 match standstill {
@@ -266,6 +273,24 @@ impl<B: Body> Member<B> {
     /// Returns the measured links to the orchestrators.
     pub const fn neighbours(&self) -> &Neighbours {
         &self.network.neighbours
+    }
+
+    /// The node has no event for a halt that comes or goes while another one holds.
+    fn look_at_halts(&mut self, events: &[Event], node: &Handle) {
+        let now = self.now();
+        for event in events {
+            match event {
+                Event::Halted => self.next_halt_look = Some(now),
+                Event::Resumed => self.next_halt_look = None,
+                _ => {}
+            }
+        }
+        if let Some(next) = self.next_halt_look.as_mut().filter(|next| now >= **next) {
+            *next = now + HALT_LOOK;
+            let board = self.network.fleet.board().clone();
+            // If the node has no room for this look, it gets the next one.
+            let _ = node.post(move |turn| board.note_halts(turn.node));
+        }
     }
 
     fn warn_of_straying(&mut self) {

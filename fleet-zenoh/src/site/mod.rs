@@ -11,9 +11,10 @@
 //! - When it is told to stop, it gives back the tasks that wait and finishes the current one.
 //!
 //! A [`Joiner`] and its [`Member`] do the same in steps. They also give you the [`Fleet`] handle, the node's events and the map.
-//! The [crate's page](crate) shows such a robot.
+//! [`Joiner::spawn`] starts a robot whose body is made of `async fn`s. The [crate's page](crate) shows such a robot.
 
 mod access;
+mod async_body;
 mod disk;
 mod error;
 mod first_witnesses;
@@ -24,11 +25,13 @@ mod holdouts;
 mod joiner;
 mod keys;
 pub mod links;
+mod log;
 mod map;
 mod member;
-mod news;
+mod new_task;
 pub mod node;
 mod session;
+mod spawned;
 mod traffic;
 
 use std::env;
@@ -36,8 +39,9 @@ use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
+pub use async_body::{AsyncAdapter, AsyncBody, Failure, Job};
 pub use error::{Error, ErrorKind};
-pub use fleet::{Fleet, Message, Request, new_task_id, robot_id, robot_name};
+pub use fleet::{Fleet, Message, News, NewsFeed, Request, new_task_id, robot_id, robot_name};
 use fleet_core::Body;
 pub use fleet_core::halt::{Halt, Resume};
 use fleet_site::Wrong;
@@ -46,6 +50,8 @@ use fleet_site::settings::{SettingsFile, TlsTable};
 pub use joiner::Joiner;
 pub use map::RobotMap;
 pub use member::Member;
+pub use new_task::NewTask;
+pub use spawned::Spawned;
 use tracing::level_filters::LevelFilter;
 use tracing::warn;
 use tracing_subscriber::filter::Targets;
@@ -70,7 +76,7 @@ pub mod shared {
         pub use crate::site::map::{Planner, announce, hash, is_about_map, serve};
     }
     pub mod news {
-        pub use crate::site::news::{about_witnesses, kept_out};
+        pub use crate::site::log::{about_witnesses, kept_out};
     }
     pub mod session {
         pub use crate::site::given_names::GivenNames;
@@ -120,9 +126,24 @@ pub fn log_to_stderr() {
 pub fn join_until(settings: impl AsRef<Path>, mut body: impl Body, stop: &AtomicBool) -> Result<(), Error> {
     // The body may still follow a command of an earlier process, and the start can fail or wait.
     body.halt();
-    let mut file = SettingsFile::read(settings)?;
+    let settings = read_settings(settings.as_ref(), None)?;
+    let (link, id) = (&settings.link, settings.as_robot()?.id());
+    if !link.reaches_out() && link.listen.is_empty() && !settings.config.is_witness(id.node()) {
+        return Err(Wrong::new(
+            "link.connect",
+            "is missing: list the addresses of the orchestrators, or set link.discover",
+        )
+        .into());
+    }
+    Joiner::of(&settings)?.start(|| body, stop)?.run(stop)
+}
+
+/// Reads a robot's settings file, with the overrides of the environment. A `name` replaces `robot.id`.
+fn read_settings(path: &Path, name: Option<&str>) -> Result<Settings, Error> {
+    let mut file = SettingsFile::read(path)?;
     file.key_file = env::var_os("FLEET_KEY_FILE").map(Into::into).or(file.key_file);
     file.tls = env::var_os("FLEET_CERTS").map(TlsTable::new).or(file.tls);
+    file.robot.id = name.map(Into::into).or(file.robot.id);
     if file.robot.id.is_none() {
         return Err(Wrong::new(
             "robot.id",
@@ -134,21 +155,7 @@ pub fn join_until(settings: impl AsRef<Path>, mut body: impl Body, stop: &Atomic
         warn!("{key}: has no effect here: only the programs of a site use it");
     }
     session::take_fleet(&mut file);
-    let settings = Settings::of(file)?;
-    let (link, id) = (&settings.link, settings.as_robot()?.id());
-    if link.connect.is_empty()
-        && link.listen.is_empty()
-        && !link.multicast
-        && !settings.config.is_witness(id.node())
-    {
-        return Err(Wrong::new(
-            "link.connect",
-            "is missing: list the addresses of the orchestrators",
-        )
-        .into());
-    }
-    let map = RobotMap::open(&settings)?;
-    Joiner::new(&settings, &map)?.start(|| body, stop)?.run(stop)
+    Ok(Settings::of(file)?)
 }
 
 /// Returns a flag that SIGINT, SIGTERM and SIGHUP set. A second signal ends the process at once, with the code 130.

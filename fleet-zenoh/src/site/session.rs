@@ -5,13 +5,13 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use fleet_core::NodeId;
 use fleet_core::orders::Rights;
-use fleet_site::settings::{LinkTable, Mode, Settings, SettingsFile, span};
+use fleet_site::settings::{Mode, Settings, SettingsFile, span};
 use fleet_site::{Wrong, names};
 use zenoh::Session;
 
 use super::{access, node};
 use crate::certs::{Identity, Role};
-use crate::{Access, Tls, ZenohSettings};
+use crate::{Access, Discovery, Tls, ZenohSettings};
 
 /// The file with long names, in the folder of a certificate or of an authority. Certificates have only ids.
 pub const NAMES: &str = "holders.names";
@@ -30,7 +30,7 @@ pub fn open(link: &ZenohSettings, stop: &AtomicBool) -> Result<Session, String> 
 pub fn of_robot(settings: &Settings, id: NodeId) -> Result<ZenohSettings, Wrong> {
     let tls = certificate(settings)?;
     check_holder(tls.as_ref(), Role::Robot, id)?;
-    zenoh(&settings.link, &settings.link.connect, tls)
+    zenoh(settings, &settings.link.connect, tls)
 }
 
 /// Returns what a witness with this certificate lets other nodes ask.
@@ -46,7 +46,8 @@ pub fn rights(settings: &Settings, tls: Option<&Tls>) -> Rights {
 }
 
 /// Returns the settings of a session that connects to `connect`.
-pub fn zenoh(table: &LinkTable, connect: &[String], tls: Option<Tls>) -> Result<ZenohSettings, Wrong> {
+pub fn zenoh(site: &Settings, connect: &[String], tls: Option<Tls>) -> Result<ZenohSettings, Wrong> {
+    let table = &site.link;
     let mut settings = ZenohSettings {
         mode: match table.mode {
             Some(Mode::Client) => crate::Mode::Client,
@@ -55,6 +56,7 @@ pub fn zenoh(table: &LinkTable, connect: &[String], tls: Option<Tls>) -> Result<
         },
         listen: table.listen.clone(),
         connect: connect.to_vec(),
+        discovery: discovery(site)?,
         ..ZenohSettings::default()
     };
     if let Some(retry) = table.retry {
@@ -87,6 +89,17 @@ pub fn zenoh(table: &LinkTable, connect: &[String], tls: Option<Tls>) -> Result<
         error => Wrong::new("link", error),
     })?;
     Ok(settings)
+}
+
+fn discovery(site: &Settings) -> Result<Option<Discovery>, Wrong> {
+    let table = &site.link;
+    if !table.discovers() {
+        return Ok(None);
+    }
+    let mut discovery = Discovery::new(site.fleet.parse().map_err(|error| Wrong::new("fleet", error))?);
+    (discovery.multicast, discovery.seeds) = (table.discover, table.seeds.clone());
+    discovery.port = table.discovery_port.unwrap_or(discovery.port);
+    Ok(Some(discovery))
 }
 
 /// Zenoh's own error for a mistyped address is a dump of its parser's state, and it takes one without a port.
@@ -132,6 +145,14 @@ pub fn warn_of_missing_address(link: &ZenohSettings) {
         let address = endpoint.split(['/', '#', '?']).nth(1);
         address.is_some_and(|address| address.parse::<std::net::SocketAddr>().is_ok())
     };
+    if link.discovery.as_ref().is_some_and(|it| it.accepts)
+        && link.tls.as_ref().is_some_and(|tls| !tls.names_host())
+    {
+        tracing::warn!(
+            "tls.folder: the certificate names no host, so this program gets links only with those whose certificates do: \
+             issue one with --host NAME, where any name will do"
+        );
+    }
     let is_found_by_address = (link.gossip || link.multicast) && link.listen.iter().any(is_address);
     if is_found_by_address && link.tls.as_ref().is_some_and(|tls| !tls.names_address()) {
         tracing::warn!(

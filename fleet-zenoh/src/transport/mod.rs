@@ -139,7 +139,7 @@ impl ZenohTransport {
     /// # Errors
     /// If the session is closed, or the system cannot start a thread.
     pub fn join(session: &Session, seat: Seat) -> Result<Self, JoinError> {
-        crate::patches::report_for_any();
+        crate::patches::report_for_unknown();
         let inbox = Arc::new(Inbox::new(seat.room));
         let common = [Address::Robots, Address::Near, Address::Node(seat.node)];
         // The node's own comes last: whoever sees that one knows that the others are there.

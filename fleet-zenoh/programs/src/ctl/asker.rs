@@ -48,10 +48,13 @@ impl Asker {
         let mut settings = Settings::read(&args.common)?;
         // The file may be an orchestrator's, and nobody connects to this program.
         let listen = std::mem::take(&mut settings.link.listen);
-        if settings.link.connect.is_empty() {
+        if !settings.link.connect.is_empty() {
+            // An address is quicker than links to the whole fleet.
+            (settings.link.discover, settings.link.seeds) = (false, Vec::new());
+        } else if !settings.link.discovers() {
             settings.link.connect = listen.iter().map(|endpoint| on_this_machine(endpoint)).collect();
         }
-        if settings.link.connect.is_empty() && !settings.link.multicast {
+        if !settings.link.reaches_out() {
             let message = "connect: there is no address of an orchestrator: give --connect tcp/HOST:PORT, FLEET_CONNECT, or a settings file with link.connect";
             return Err(Failure::Input(message.into()));
         }

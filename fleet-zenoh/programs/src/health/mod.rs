@@ -52,13 +52,15 @@ impl Monitoring {
             .metrics
             .map(|address| metrics::serve(address, state.clone()))
             .transpose()?;
+        let link = &settings.link;
+        let listens_for_quic = link.discovers() || link.listen.iter().any(|it| it.starts_with("quic/"));
         let mut threads = Threads::default();
         collect::start(
             &mut threads,
             &state,
             settings.health.sysfs(),
             id.map(|_| settings.data.clone()),
-            tls.cloned(),
+            tls.map(|tls| (tls.clone(), listens_for_quic)),
         )?;
         Ok(Monitoring {
             _server: server,

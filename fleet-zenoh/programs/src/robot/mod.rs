@@ -179,10 +179,7 @@ fn take_part<B: Body>(
     log.process("up");
     // The node also starts without an answer. Without an address, none will ever come.
     let link = &settings.link;
-    let is_alone = link.connect.is_empty()
-        && link.listen.is_empty()
-        && !link.multicast
-        && !settings.config.is_witness(id.node());
+    let is_alone = !link.reaches_out() && link.listen.is_empty() && !settings.config.is_witness(id.node());
     let (mut notices, mut is_ready) = (Notices::new(noticed, log, monitoring.counters()), false);
     let mut standing = membership::Watch::default();
     let mut load = load_check::LoadCheck::default();

@@ -34,7 +34,11 @@ impl Settings {
             );
             return Err(Wrong::new("tls.folder", message));
         }
-        zenoh(&self.link, &self.link.connect, tls)
+        let mut settings = zenoh(self, &self.link.connect, tls)?;
+        if let Some(discovery) = &mut settings.discovery {
+            discovery.accepts = false;
+        }
+        Ok(settings)
     }
 
     /// The session of the orchestrator `id` that stands at `at` among them. Where each of them listens and has its place in
@@ -52,10 +56,11 @@ impl Settings {
         };
         let tls = certificate(self)?;
         check_holder(tls.as_ref(), Role::Orchestrator, id)?;
-        let mut settings = zenoh(&self.link, connect, tls)?;
+        let mut settings = zenoh(self, connect, tls)?;
         if self.link.mode.is_none()
             && self.config.strategy != fleet_core::Strategy::Centralized
             && settings.tls.is_none()
+            && settings.discovery.is_none()
         {
             settings.mode = fleet_zenoh::Mode::Router;
         }
@@ -67,7 +72,7 @@ impl Settings {
     /// # Errors
     /// Names the field that is wrong.
     pub fn session_of_scheduler(&self) -> Result<ZenohSettings, Wrong> {
-        if self.link.connect.is_empty() && !self.link.multicast {
+        if !self.link.reaches_out() {
             let missing = "is missing: give --connect, or FLEET_CONNECT, with all orchestrators";
             return Err(Wrong::new("link.connect", missing));
         }
@@ -83,7 +88,7 @@ impl Settings {
             );
             return Err(Wrong::new("tls.folder", message));
         }
-        let mut settings = zenoh(&self.link, &self.link.connect, tls)?;
+        let mut settings = zenoh(self, &self.link.connect, tls)?;
         // A scheduler may share the settings file of an orchestrator, but not its port.
         settings.listen.clear();
         Ok(settings)
@@ -94,7 +99,7 @@ impl Settings {
     /// # Errors
     /// Names the field that is wrong.
     pub fn session_of_service(&self, id: NodeId) -> Result<ZenohSettings, Wrong> {
-        if self.link.listen.is_empty() && self.link.connect.is_empty() {
+        if self.link.listen.is_empty() && self.link.connect.is_empty() && !self.link.discovers() {
             return Err(Wrong::new(
                 "link.listen",
                 "is missing: give --listen, or --connect with a router",
@@ -102,7 +107,7 @@ impl Settings {
         }
         let tls = certificate(self)?;
         check_holder(tls.as_ref(), Role::Orchestrator, id)?;
-        zenoh(&self.link, &self.link.connect, tls)
+        zenoh(self, &self.link.connect, tls)
     }
 
     /// Returns the Zenoh settings for a router.
@@ -125,7 +130,7 @@ impl Settings {
             let message = format!("has the certificate of {is}: fleetctl certs issue router NAME");
             return Err(Wrong::new("tls.folder", message));
         }
-        let mut settings = zenoh(&self.link, &self.link.connect, tls)?;
+        let mut settings = zenoh(self, &self.link.connect, tls)?;
         settings.mode = fleet_zenoh::Mode::Router;
         Ok(settings)
     }

@@ -134,7 +134,7 @@ impl Settings {
             reports.rate = reports.rate.min(bulk.get());
         }
         if settings.tls.is_none() {
-            session::zenoh(&settings.link, &[], None)?; // with certificates, when they are read
+            session::zenoh(&settings, &[], None)?; // with certificates, when they are read
         }
         Ok(settings)
     }

@@ -9,6 +9,7 @@ mod chaos;
 mod clocks;
 mod commands;
 mod demo;
+mod discovery;
 #[cfg(target_os = "linux")]
 mod doctor;
 mod drains;

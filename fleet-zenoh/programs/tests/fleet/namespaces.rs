@@ -155,10 +155,36 @@ impl Network {
         self.filters.insert(k, Process(filter.spawn().unwrap()));
     }
 
+    /// Gives machine `k` a wired network inside, with an address that no other machine reaches.
+    pub(crate) fn add_inner_network(&self, k: usize) {
+        let (machine, address) = (self.machine(k), format!("172.17.{k}.1/24"));
+        ip(&[
+            "-n", &machine, "link", "add", "wire", "up", "type", "veth", "peer", "name", "motors",
+        ]);
+        ip(&["-n", &machine, "link", "set", "motors", "up"]);
+        ip(&["-n", &machine, "address", "add", &address, "dev", "wire"]);
+    }
+
+    /// Leaves machine `k` without an address on the bridge, as a radio is before it has one.
+    pub(crate) fn remove_address(&self, k: usize) {
+        ip(&["-n", &self.machine(k), "address", "flush", "dev", "eth0"]);
+    }
+
+    /// The number of UDP sockets on machine `k`, or in the middle.
+    pub(crate) fn udp_sockets(&self, k: Option<usize>) -> usize {
+        let namespace = k.map_or_else(|| self.hub(), |k| self.machine(k));
+        out(&Network::within(&namespace, Path::new("ss"))
+            .arg("-Hua")
+            .output()
+            .unwrap())
+        .lines()
+        .count()
+    }
+
     /// Gives machine `k` the address that ends with `number`, in place of its own.
     pub(crate) fn renumber(&self, k: usize, number: usize) {
         let machine = self.machine(k);
-        ip(&["-n", &machine, "address", "flush", "dev", "eth0"]);
+        self.remove_address(k);
         ip(&[
             "-n",
             &machine,

@@ -1,95 +1,81 @@
-//! The messages that other nodes have sent to this robot's application.
+//! A bounded queue from the node's thread to the robot's application.
 
 use std::collections::VecDeque;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-
-use fleet_core::{Event, NodeId};
 
 use super::request::Request;
 use crate::runner::answer::{self, Promise};
 use crate::site::error;
 
-/// Messages that wait to be received. The oldest gives way to a new one.
+/// Items that wait to be received.
 const ROOM: usize = 1_024;
 
-/// What another node has [sent](super::Fleet::send) to this robot.
-#[derive(Clone, PartialEq, Eq, Debug)]
-#[non_exhaustive]
-pub struct Message {
-    /// The sender. With certificates it is proven.
-    pub from: NodeId,
-    /// What it has sent.
-    pub bytes: Vec<u8>,
-}
+pub(super) struct Inbox<T>(Mutex<State<T>>);
 
-#[derive(Clone, Default)]
-pub(in crate::site) struct Inbox(Arc<Mutex<State>>);
-
-#[derive(Default)]
-struct State {
-    messages: VecDeque<Message>,
-    /// Each is told when the next message comes.
+struct State<T> {
+    items: VecDeque<T>,
+    /// Each is told when the next item comes.
     waiting: Vec<Promise<()>>,
     is_closed: bool,
 }
 
-/// The end of an inbox that the node's thread has. Dropping it tells those who wait that the node has stopped.
-pub(in crate::site) struct Letterbox(pub(in crate::site) Inbox);
+impl<T: Send + 'static> Inbox<T> {
+    pub(super) fn new() -> Arc<Self> {
+        Arc::new(Inbox(Mutex::new(State {
+            items: VecDeque::new(),
+            waiting: Vec::new(),
+            is_closed: false,
+        })))
+    }
 
-impl Inbox {
-    pub(super) fn receive(&self) -> Request<Message> {
+    pub(super) fn receive(self: &Arc<Self>) -> Request<T> {
         let inbox = self.clone();
-        // A message leaves the inbox only when the request returns it, so none is lost to a request that is dropped.
+        // An item leaves the inbox only when the request returns it, so none is lost to a request that is dropped.
         Request::new(async move {
             loop {
                 let (promise, arrival) = answer::pair();
-                if let Some(message) = inbox.take_or_tell(promise) {
-                    return Ok(message);
+                if let Some(item) = inbox.take_or_tell(promise) {
+                    return Ok(item);
                 }
                 arrival.await.map_err(error::unanswered)?;
             }
         })
     }
 
-    fn take_or_tell(&self, promise: Promise<()>) -> Option<Message> {
+    /// Adds `item`. In a full inbox it displaces the oldest item that `gives_way`, or else the oldest of all.
+    pub(super) fn put(&self, item: T, gives_way: fn(&T) -> bool) {
         let mut state = self.lock();
-        let message = state.messages.pop_front();
-        if message.is_none() && !state.is_closed {
-            state.waiting.retain(Promise::is_awaited);
-            state.waiting.push(promise);
+        if state.items.len() == ROOM {
+            let oldest = state.items.iter().position(gives_way);
+            state.items.remove(oldest.unwrap_or(0));
         }
-        message
-    }
-
-    fn lock(&self) -> MutexGuard<'_, State> {
-        // Nothing panics while it is held.
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-}
-
-impl Letterbox {
-    pub(in crate::site) fn follow(&self, event: &Event) {
-        let Event::Message { from, bytes, .. } = event else {
-            return;
-        };
-        let mut state = self.0.lock();
-        if state.messages.len() == ROOM {
-            state.messages.pop_front();
-        }
-        let (from, bytes) = (*from, bytes.clone());
-        state.messages.push_back(Message { from, bytes });
+        state.items.push_back(item);
         let waiting = std::mem::take(&mut state.waiting);
         drop(state);
         waiting.into_iter().for_each(|promise| promise.keep(()));
     }
-}
 
-impl Drop for Letterbox {
-    fn drop(&mut self) {
-        let mut state = self.0.lock();
+    /// Tells those who wait, now or once the inbox is empty, that the node has stopped.
+    pub(super) fn close(&self) {
+        let mut state = self.lock();
         state.is_closed = true;
         let waiting = std::mem::take(&mut state.waiting);
         drop(state);
         drop(waiting);
+    }
+
+    fn take_or_tell(&self, promise: Promise<()>) -> Option<T> {
+        let mut state = self.lock();
+        let item = state.items.pop_front();
+        if item.is_none() && !state.is_closed {
+            state.waiting.retain(Promise::is_awaited);
+            state.waiting.push(promise);
+        }
+        item
+    }
+
+    fn lock(&self) -> MutexGuard<'_, State<T>> {
+        // Nothing panics while it is held.
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }

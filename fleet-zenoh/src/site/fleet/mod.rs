@@ -1,23 +1,27 @@
 //! What a robot's own code can ask of its fleet.
 
+mod board;
 mod inbox;
+mod news;
 mod repeater;
 mod request;
+mod waiting;
 
 use std::fmt;
 
+pub(super) use board::{Board, Reporter};
 use fleet_core::halt::{Halt, HaltId, Resume};
-use fleet_core::orders::{Command, Order, Outcome, Stage, TaskOutcome};
+use fleet_core::orders::{Command, Order, Outcome, Refusal, Stage, TaskOutcome};
 use fleet_core::{NodeId, Phase, RobotId, RobotStatus, Task, TaskEnd, TaskId, TaskStatus, uuid};
 use fleet_site::names;
-pub use inbox::Message;
-pub(super) use inbox::{Inbox, Letterbox};
+pub use news::{Message, News, NewsFeed};
 use repeater::{IfDropped, Repeater};
 pub use request::Request;
+use waiting::Inquiry;
 
 use super::error::{self, Error, ErrorKind};
 use super::node::process;
-use crate::Handle;
+use crate::{Handle, Turn};
 
 /// The fleet, as one of its robots can use it. [`Member::fleet`](super::Member::fleet) gives it out.
 ///
@@ -44,7 +48,7 @@ use crate::Handle;
 pub struct Fleet {
     me: RobotId,
     repeater: Repeater,
-    inbox: Inbox,
+    board: Board,
 }
 
 /// Returns a random id, which no other task has.
@@ -83,9 +87,13 @@ pub fn robot_name(robot: RobotId) -> String {
 }
 
 impl Fleet {
-    pub(super) fn new(me: RobotId, node: Handle, inbox: Inbox) -> std::io::Result<Self> {
+    pub(super) fn new(me: RobotId, node: Handle, board: Board) -> std::io::Result<Self> {
         let repeater = Repeater::start(node)?;
-        Ok(Fleet { me, repeater, inbox })
+        Ok(Fleet { me, repeater, board })
+    }
+
+    pub(super) const fn board(&self) -> &Board {
+        &self.board
     }
 
     /// Returns the id of this robot.
@@ -95,10 +103,33 @@ impl Fleet {
 
     /// Submits a task, and waits for its [end](Self::end).
     pub fn run(&self, task: Task) -> Request<TaskEnd> {
-        let (fleet, id, accepted) = (self.clone(), task.id(), self.submit(task));
+        self.end_after(task.id(), self.submit(task))
+    }
+
+    /// Like [`run`](Self::run), but if the fleet has another task with this id, waits for the end of that task instead.
+    ///
+    /// Use this with a [name](super::NewTask::named) for something that several robots may find, such as a spill. They get one
+    /// task and the same end, even if they have measured slightly different places. The name is taken for as long as the
+    /// witnesses remember the task, so add the day or the shift to it if the work recurs.
+    pub fn run_once(&self, task: Task) -> Request<TaskEnd> {
+        let id = task.id();
+        let known = self.send_order(Command::Submit(vec![task]), |outcome| {
+            match (&outcome.refusal, outcome.tasks.first()) {
+                (Some(Refusal::OtherContent(_)), _)
+                | (_, Some((_, TaskOutcome::Contested | TaskOutcome::Refused(Refusal::OtherContent(_))))) => {
+                    Ok(())
+                }
+                _ => check(outcome).map(drop),
+            }
+        });
+        self.end_after(id, known)
+    }
+
+    fn end_after(&self, task: TaskId, submitted: Request<()>) -> Request<TaskEnd> {
+        let fleet = self.clone();
         Request::new(async move {
-            accepted.await?;
-            fleet.end(id).await
+            submitted.await?;
+            fleet.end(task).await
         })
     }
 
@@ -109,9 +140,11 @@ impl Fleet {
     }
 
     /// Waits until a task is done, has failed or is cancelled, and returns that with its results. Any node may have submitted
-    /// it. A task that the witnesses do not know gives an error.
+    /// it. A task that the witnesses do not know gives an error. Meanwhile, the [news](Self::news) says why the task waits.
     pub fn end(&self, task: TaskId) -> Request<TaskEnd> {
+        let mut inquiry = Inquiry::new(task, self.board.clone());
         self.repeater.repeat(IfDropped::Ends, move |turn| {
+            inquiry.step(turn);
             let end = turn.node.ask_end(turn.now, task, turn.travel);
             end.map_err(|refusal| error::refused(&refusal)).transpose()
         })
@@ -119,13 +152,12 @@ impl Fleet {
 
     /// Asks the leader how a task stands. If no robot works on the task, the answer says why, in the words of `fleetctl list`.
     pub fn status(&self, task: TaskId) -> Request<TaskStatus> {
-        self.repeater.repeat(IfDropped::Ends, move |turn| {
-            let status = turn.node.ask_status(turn.now, task, turn.travel).transpose()?;
-            let with_names = |mut status: TaskStatus| {
-                status.waiting = status.waiting.as_deref().map(names::readable);
-                status
-            };
-            Some(status.map(with_names).map_err(|refusal| error::refused(&refusal)))
+        self.ask_leader(move |turn| {
+            let mut status = turn.node.ask_status(turn.now, task, turn.travel)?;
+            if let Some(why) = status.as_mut().and_then(|status| status.waiting.as_mut()) {
+                *why = names::readable(why);
+            }
+            Ok(status)
         })
     }
 
@@ -149,6 +181,11 @@ impl Fleet {
         self.order(Command::Halt(halt), name_of_halt)
     }
 
+    /// Asks the leader for all halts in force, the oldest first, with their authors and reasons.
+    pub fn halts(&self) -> Request<Vec<Halt>> {
+        self.ask_leader(|turn| turn.node.ask_for_halts(turn.now, turn.travel))
+    }
+
     /// Ends halts. Prefer [`Resume::halts`], which cannot end a halt that somebody else has just given.
     pub fn resume(&self, resume: Resume) -> Request<()> {
         self.order(Command::Resume(resume), |_| Ok(()))
@@ -159,6 +196,9 @@ impl Fleet {
     ///
     /// Call this only when a person asks for it. A program that called it at each start would begin a second fleet after
     /// its disk was lost. It gives an error if a robot in reach has the data folder of a fleet.
+    ///
+    /// If the settings name no witnesses, this waits for a second robot, and chooses up to three of those that run. Two such
+    /// orders to groups that do not hear each other found two fleets, of which one stops when they meet.
     pub fn found(&self) -> Request<()> {
         self.order(Command::Found, |_| Ok(()))
     }
@@ -171,10 +211,7 @@ impl Fleet {
 
     /// Lists all robots that have reported to the leader, also the lost ones.
     pub fn robots(&self) -> Request<Vec<RobotStatus>> {
-        self.repeater.repeat(IfDropped::Ends, |turn| {
-            let robots = turn.node.ask_for_robots(turn.now, turn.travel);
-            robots.map_err(|refusal| error::refused(&refusal)).transpose()
-        })
+        self.ask_leader(|turn| turn.node.ask_for_robots(turn.now, turn.travel))
     }
 
     /// Sends up to 16,384 bytes to one robot. The answer only says that they have left: a message may be lost, repeated or
@@ -190,7 +227,28 @@ impl Fleet {
 
     /// Waits for the next message. The latest 1,024 are kept for this, and each goes to one caller.
     pub fn receive(&self) -> Request<Message> {
-        self.inbox.receive()
+        self.board.receive()
+    }
+
+    /// Returns a feed of the fleet's news from now on. It begins with what holds already, such as a halt or a lost majority.
+    /// Each feed gets all news, and a copy of each message.
+    pub fn news(&self) -> NewsFeed {
+        self.board.subscribe()
+    }
+
+    fn ask_leader<T: Send + 'static>(
+        &self,
+        mut ask: impl FnMut(&mut Turn<'_>) -> Result<Option<T>, Refusal> + Send + 'static,
+    ) -> Request<T> {
+        let mut has_asked = false;
+        self.repeater.repeat(IfDropped::Ends, move |turn| {
+            // An answer that is there at once was for a request that has been dropped, and may be seconds old.
+            let is_first = !std::mem::replace(&mut has_asked, true);
+            match ask(turn) {
+                Ok(Some(_)) if is_first => None,
+                answer => answer.map_err(|refusal| error::refused(&refusal)).transpose(),
+            }
+        })
     }
 
     fn post(&self, to: Option<NodeId>, mut bytes: Vec<u8>) -> Request<()> {
@@ -205,6 +263,15 @@ impl Fleet {
         command: Command,
         read: fn(Outcome) -> Result<T, Error>,
     ) -> Request<T> {
+        self.send_order(command, move |outcome| check(outcome).and_then(read))
+    }
+
+    /// `read` gets the outcome of the order, also if that is a refusal.
+    fn send_order<T: Send + 'static>(
+        &self,
+        command: Command,
+        read: impl Fn(Outcome) -> Result<T, Error> + Send + 'static,
+    ) -> Request<T> {
         let if_dropped = match command {
             Command::Halt(_) => IfDropped::GoesOn,
             _ => IfDropped::Ends,
@@ -212,7 +279,7 @@ impl Fleet {
         let order = Order::new(process(), command);
         self.repeater.repeat(if_dropped, move |turn| {
             let progress = turn.node.send_order(turn.now, &order, turn.travel);
-            (progress.stage == Stage::Done).then(|| check(progress.outcome).and_then(read))
+            (progress.stage == Stage::Done).then(|| read(progress.outcome))
         })
     }
 }
@@ -235,7 +302,9 @@ fn check(outcome: Outcome) -> Result<Outcome, Error> {
     match (&outcome.refusal, outcome.tasks.first()) {
         (Some(refusal), _) | (_, Some((_, TaskOutcome::Refused(refusal)))) => Err(error::refused(refusal)),
         (_, Some((task, TaskOutcome::Contested))) => {
-            let text = format_args!("another node submits other content as {task}: take another id");
+            let text = format_args!(
+                "another node submits other content as {task}: take another id, or share that task with `run_once`"
+            );
             Err(Error::new(ErrorKind::Refused, text))
         }
         _ => Ok(outcome),

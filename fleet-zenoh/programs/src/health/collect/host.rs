@@ -28,14 +28,16 @@ pub(super) fn collector() -> impl FnMut() -> Vec<Status> {
     }
 }
 
-/// The days until the certificate expires. An operator can renew it while the program runs.
-pub(super) fn certificate(mut tls: Tls) -> impl FnMut() -> Vec<Status> {
+/// The days until the certificate expires. An operator can renew it while the program runs, unless that `keeps_first`, as a
+/// listener for QUIC does.
+pub(super) fn certificate((mut tls, keeps_first): (Tls, bool)) -> impl FnMut() -> Vec<Status> {
     let mut loaded = None;
     move || {
         let modified = fs::metadata(&tls.certificate)
             .and_then(|file| file.modified())
             .ok();
-        if modified != loaded
+        if !keeps_first
+            && modified != loaded
             && let Ok(renewed) = tls.reload()
         {
             (tls, loaded) = (renewed, modified);
@@ -43,6 +45,9 @@ pub(super) fn certificate(mut tls: Tls) -> impl FnMut() -> Vec<Status> {
         let mut status = Status::measured("certificate", tls.expires().since(utc()).as_secs_f64() / DAY);
         if let Some(why) = tls.why_invalid(utc()) {
             (status.level, status.message) = (fleet_core::health::Level::Error, why);
+        }
+        if keeps_first {
+            status = status.with("renewal", "needs a restart, because of QUIC");
         }
         vec![status]
     }

@@ -28,13 +28,13 @@ const MEGABYTE: u64 = 1_000_000;
 /// Time between two readings.
 const EVERY: Duration = Duration::from_secs(1);
 
-/// Starts all collectors that need no node.
+/// Starts all collectors that need no node. `tls` has the certificate, and whether the program keeps it until it restarts.
 pub(super) fn start(
     threads: &mut Threads,
     state: &State,
     sysfs: PathBuf,
     data: Option<PathBuf>,
-    tls: Option<Tls>,
+    tls: Option<(Tls, bool)>,
 ) -> Result<(), String> {
     let checks = &state.checks;
     poll(threads, checks, "host", || Some(host::collector()))?;

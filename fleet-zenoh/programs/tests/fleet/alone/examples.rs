@@ -16,6 +16,7 @@ mod plain;
 mod with_tokio;
 
 const EXAMPLE: &str = include_str!("../../../../examples/alone.rs");
+const ASYNC_EXAMPLE: &str = include_str!("../../../../examples/inspector/main.rs");
 
 /// Cargo builds no example of another package for a test. So this program has the examples, and starts itself.
 #[test]
@@ -119,10 +120,15 @@ fn a_body_that_says_nothing_of_a_watchdog_is_warned() {
 }
 
 #[test]
-fn the_manual_and_the_crate_show_the_whole_example_in_60_lines() {
-    assert!(EXAMPLE.lines().count() <= 60);
-    for page in ["../../docs/src/embedding.md", "../README.md"] {
+fn the_manual_and_the_crate_show_the_whole_examples_which_are_short() {
+    assert!(EXAMPLE.lines().count() <= 60 && ASYNC_EXAMPLE.lines().count() <= 70);
+    let manual = "../../docs/src/embedding.md";
+    for (page, example) in [
+        (manual, EXAMPLE),
+        (manual, ASYNC_EXAMPLE),
+        ("../README.md", ASYNC_EXAMPLE),
+    ] {
         let text = std::fs::read_to_string(std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join(page));
-        assert!(text.unwrap().contains(EXAMPLE), "copy the example into {page}");
+        assert!(text.unwrap().contains(example), "copy the example into {page}");
     }
 }

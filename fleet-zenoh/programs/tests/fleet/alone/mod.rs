@@ -7,6 +7,7 @@ mod handover;
 mod laptop;
 mod recorded;
 mod replacement;
+mod spawned;
 
 use std::fs::{self, File};
 use std::path::PathBuf;

@@ -6,7 +6,7 @@ use std::time::Instant;
 use fleet_deploy::answers;
 use serde_json::Value;
 
-use super::{assert_each_done_once, count, over_both, submit, trip, two_rooms};
+use super::{assert_each_done_once, count, over_all, submit, trip, two_rooms};
 use crate::chaos::{ORCHESTRATORS, orchestrator, robot};
 use crate::processes::until;
 
@@ -69,5 +69,5 @@ fn work_goes_on(protocol: &str) {
 #[test]
 #[ignore = "runs in `.ci/release wifi`"]
 fn a_leader_that_no_robot_reaches_hands_over_and_work_goes_on() {
-    over_both(work_goes_on);
+    over_all(work_goes_on);
 }

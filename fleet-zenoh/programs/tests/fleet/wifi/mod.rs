@@ -1,4 +1,4 @@
-//! A site over links with gaps: real TCP between machines of their own, with and without certificates.
+//! A site over links with gaps: real TCP and QUIC between machines of their own, with and without certificates.
 //!
 //! These tests take minutes, and a busy machine has gaps of its own. So they run in `.ci/release wifi`.
 
@@ -25,12 +25,22 @@ use crate::traffic::hall::{delivery, rooms};
 /// The longest outage that the manual promises with the default settings, at a round trip of 40 ms.
 const PROMISED: Duration = Duration::from_millis(2_430);
 
-/// Runs `test` without and with certificates, at the same time.
-fn over_both(test: impl Fn(&str) + Sync) {
-    thread::scope(|scope| {
-        scope.spawn(|| test("tcp"));
-        scope.spawn(|| test("tls"));
-    });
+/// Returns the kinds of links, or those that `FLEET_LINKS` names. Programs find their QUIC links through seeds, but with
+/// `listed-quic` they have a list of addresses.
+fn protocols() -> Vec<String> {
+    let named = std::env::var("FLEET_LINKS").unwrap_or_else(|_| "tcp,tls,quic,quic-tls".into());
+    named.split(',').map(str::to_owned).collect()
+}
+
+/// Runs `test` over each kind of link, two at a time.
+fn over_all(test: impl Fn(&str) + Sync) {
+    for pair in protocols().chunks(2) {
+        thread::scope(|scope| {
+            for protocol in pair {
+                scope.spawn(|| test(protocol));
+            }
+        });
+    }
 }
 
 /// Starts three orchestrators and `robots` robots, with `more` in their settings. `prepare` sets up the network and each robot.
@@ -43,11 +53,19 @@ fn site(
     let name = format!("{name}-{protocol}");
     let mut network = Network::new(&name, ORCHESTRATORS + robots)?;
     let names: Vec<String> = (1..=ORCHESTRATORS).map(orchestrator).collect();
-    let links: Vec<String> = (1..=ORCHESTRATORS)
-        .map(|k| format!("{protocol}/10.0.0.{k}:7447"))
-        .collect();
-    let certs = (protocol == "tls").then(|| certificates(&name, robots, &Build::This));
-    let mut text = format!("fleet = {name:?}\norchestrators = {names:?}\nlink.connect = {links:?}\n");
+    let hosts = || (1..=ORCHESTRATORS).map(|k| format!("10.0.0.{k}"));
+    let (link, scheme) = match protocol {
+        "quic" | "quic-tls" => (format!("seeds = {:?}", Vec::from_iter(hosts())), "quic"),
+        _ => {
+            let scheme = protocol.trim_start_matches("listed-");
+            let endpoints = Vec::from_iter(hosts().map(|host| format!("{scheme}/{host}:7447")));
+            (format!("connect = {endpoints:?}"), scheme)
+        }
+    };
+    let certs = protocol
+        .ends_with("tls")
+        .then(|| certificates(&name, robots, &Build::This));
+    let mut text = format!("fleet = {name:?}\norchestrators = {names:?}\nlink.{link}\n");
     text.extend(
         certs
             .iter()
@@ -61,7 +79,7 @@ fn site(
             .map(|certs| ("FLEET_CERTS", certs.join(&name).display().to_string()));
         Member::new(program, machine, &name, &file).in_environment(own)
     };
-    let listen = || [("FLEET_LISTEN", format!("{protocol}/0.0.0.0:7447"))];
+    let listen = || [("FLEET_LISTEN", format!("{scheme}/0.0.0.0:7447"))];
     let orchestrators =
         (1..=ORCHESTRATORS).map(|k| member("orchestrator", k, orchestrator(k)).in_environment(listen()));
     let robots = (1..=robots).map(|k| prepare(&mut network, member("robot", ORCHESTRATORS + k, robot(k))));
@@ -108,22 +126,27 @@ fn assert_no_halt(site: &Site, robots: impl Iterator<Item = usize>) {
 #[test]
 #[ignore = "runs in `.ci/release wifi`"]
 fn robots_that_are_cut_off_or_get_new_addresses_halt_no_others() {
-    for protocol in ["tcp", "tls"] {
-        let Some(site) = site(("half", protocol), 8, "", |_, robot| robot) else {
+    for protocol in protocols() {
+        let Some(site) = site(("half", &protocol), 8, "", |_, robot| robot) else {
             return;
         };
         put_to_work(&site, 8);
         let half = || (1..=4).map(|k| site.machine(&robot(k)));
         half().for_each(|machine| site.network.renumber(machine, 100 + machine));
         let moved = Instant::now();
-        until("their links are back", || {
-            half()
-                .all(|machine| site.network.connections(machine, 100 + machine) == ORCHESTRATORS)
-                .then_some(())
-        });
-        let back = moved.elapsed();
-        println!("{protocol}: robots with new addresses are back after {back:.2?}");
-        assert!(back < Duration::from_secs(2), "{back:?}");
+        if protocol.contains("quic") {
+            // No tool shows QUIC links. If they were not back soon, these robots would halt.
+            site.is_whole(moved);
+        } else {
+            until("their links are back", || {
+                half()
+                    .all(|machine| site.network.connections(machine, 100 + machine) == ORCHESTRATORS)
+                    .then_some(())
+            });
+            let back = moved.elapsed();
+            println!("{protocol}: robots with new addresses are back after {back:.2?}");
+            assert!(back < Duration::from_secs(2), "{back:?}");
+        }
         sleep(Duration::from_secs(12)); // a link that ends badly blocks others for 10 s
         assert_no_halt(&site, 1..=8);
 
@@ -177,14 +200,14 @@ fn thirty_gaps(name: (&str, &str), settings: &str, gap: Duration) {
 #[test]
 #[ignore = "runs in `.ci/release wifi`"]
 fn gaps_of_the_promised_length_cost_no_lease() {
-    over_both(|protocol| thirty_gaps(("gaps", protocol), "", PROMISED));
+    over_all(|protocol| thirty_gaps(("gaps", protocol), "", PROMISED));
 }
 
 #[test]
 #[ignore = "runs in `.ci/release wifi`"]
 fn gaps_of_the_stated_length_cost_no_lease() {
     let settings = "link.assumed = { round_trip = 0.05, loss = 0.01, outage = 5.0 }\n";
-    over_both(|protocol| thirty_gaps(("stated", protocol), settings, Duration::from_secs(5)));
+    over_all(|protocol| thirty_gaps(("stated", protocol), settings, Duration::from_secs(5)));
 }
 
 /// Four robots on wireless links, in two rooms with traffic control.
@@ -255,5 +278,5 @@ fn deliver_through_drawn_gaps(protocol: &str) {
 #[test]
 #[ignore = "runs in `.ci/release wifi`"]
 fn ten_minutes_of_drawn_gaps_with_traffic_control_need_no_person() {
-    over_both(deliver_through_drawn_gaps);
+    over_all(deliver_through_drawn_gaps);
 }

@@ -8,7 +8,7 @@ use std::time::Instant;
 use fleet_deploy::answers::items;
 use serde_json::{Value, json};
 
-use super::{count, over_both, put_to_work, site, submit};
+use super::{count, over_all, put_to_work, site, submit};
 use crate::chaos::{ORCHESTRATORS, orchestrator, robot};
 use crate::processes::{copy, err, fed, out, until, until_ok};
 use crate::site::Site;
@@ -67,7 +67,7 @@ fn come_back_from_copies(protocol: &str) {
 #[test]
 #[ignore = "runs in `.ci/release wifi`"]
 fn a_site_whose_folders_are_all_copies_waits_for_a_person_and_loses_nothing() {
-    over_both(come_back_from_copies);
+    over_all(come_back_from_copies);
 }
 
 /// Submits tasks of about 8 kB for a later day.
@@ -119,5 +119,5 @@ fn fill(protocol: &str) {
 #[test]
 #[ignore = "runs in `.ci/release wifi`: it writes 100 MiB into each of three journals, twice"]
 fn a_full_site_refuses_tasks_says_why_and_goes_on_working() {
-    ["tcp", "tls"].into_iter().for_each(fill);
+    super::protocols().iter().for_each(|protocol| fill(protocol));
 }

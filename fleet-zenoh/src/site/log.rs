@@ -13,7 +13,7 @@ pub(super) const WATCHDOG_ASSUMED: &str = "the body counts as having a watchdog 
     `stops_by_itself`, and return `true` only if it stops when this program dies";
 
 /// Logs what people must know to get a robot into its fleet.
-pub(super) fn log(name: &str, event: &Event) {
+pub(super) fn event(name: &str, event: &Event) {
     match event {
         Event::Joined { heard, .. } if heard.is_empty() => warn!(
             "{name}: no orchestrator has answered yet: check link.connect, and that their access.json lists this robot"
