@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
-"""Builds the example without a server in a project of its own, from the last commit of this repository, and runs five copies.
+"""Builds the examples without a server in projects of their own, from the last commit of this repository.
 
-The argument is an empty folder for the project. The second build lacks the patches of Zenoh, and must say so when it runs.
+The argument is an empty folder for the projects. The example over TCP runs as five copies, and must say so if it lacks the patches
+of Zenoh. The async example needs no patch. It is built from git, and from the packed crates in a local registry.
 """
 
 import os
@@ -9,6 +10,7 @@ import re
 import shutil
 import subprocess
 import sys
+import tarfile
 import time
 from contextlib import ExitStack
 from pathlib import Path
@@ -17,19 +19,60 @@ from ports import free_port
 
 ROOT = Path(__file__).resolve().parent.parent
 TARGET = Path(os.environ.get("CARGO_TARGET_DIR", ROOT / "target")) / "outside"
-HEAD = '[workspace]\n[package]\nname = "cart"\nedition = "2024"\n[profile.dev]\ndebug = false\n'
+# Twenty copies share two cores, so the libraries are optimised a little.
+PROFILE = '[profile.dev]\ndebug = false\n[profile.dev.package."*"]\nopt-level = 1\n'
+EXAMPLES = ROOT / "fleet-zenoh/examples"
+LIBRARIES = ["fleet-core", "fleet-files", "fleet-encryption", "fleet-maps", "fleet-site", "fleet-zenoh"]
 ROBOTS = 5
 PATIENCE = 120  # seconds
 WARNING = "this build lacks the fix for TCP links"
 
 
-def build(project: Path, dependencies: str) -> None:
-    """Builds the example with the versions that this repository has locked."""
-    (project / "src").mkdir(parents=True)
-    (project / "Cargo.toml").write_text(HEAD + dependencies, encoding="utf-8")
+def create(project: Path, name: str, dependencies: str) -> None:
+    """Writes a project with the versions that this repository has locked. The program `cart` is the example over TCP."""
+    if name == "cart":
+        (project / "src").mkdir(parents=True)
+        shutil.copy(EXAMPLES / "alone.rs", project / "src/main.rs")
+    else:
+        shutil.copytree(EXAMPLES / name, project / "src")
+    head = f'[workspace]\n[package]\nname = "{name}"\nedition = "2024"\n'
+    (project / "Cargo.toml").write_text(head + PROFILE + dependencies, encoding="utf-8")
     shutil.copy(ROOT / "Cargo.lock", project)
-    shutil.copy(ROOT / "fleet-zenoh/examples/alone.rs", project / "src/main.rs")
-    subprocess.run(["cargo", "build", "--target-dir", str(TARGET)], cwd=project, check=True)
+
+
+def cargo(project: Path, *words: str) -> None:
+    """Runs Cargo in the one folder that all of these projects build in."""
+    subprocess.run(["cargo", *words], cwd=project, check=True, env=os.environ | {"CARGO_TARGET_DIR": str(TARGET)})
+
+
+def fill_registry(registry: Path, from_git: Path) -> None:
+    """Makes a folder that stands in for crates.io: what the project `from_git` needs of that, and our packed crates."""
+    cargo(from_git, "vendor", "--quiet", str(registry))
+    cargo(ROOT, "package", "--no-verify", *(f"--package={name}" for name in LIBRARIES))
+    for name in LIBRARIES:
+        shutil.rmtree(registry / name)
+        crate = max((TARGET / "package").glob(f"{name}-[0-9]*.crate"))
+        with tarfile.open(crate) as packed:
+            packed.extractall(registry, filter="data")
+        folder = registry / crate.stem
+        (folder / ".cargo-checksum.json").write_text('{"files": {}}', encoding="utf-8")
+        first_line = (folder / "README.md").read_text(encoding="utf-8").partition("\n")[0]
+        if first_line != f"# {name}" or len(list(folder.glob("LICENSE-*"))) != 2:
+            sys.exit(f"{name} lacks its own README, or a licence")
+
+
+def build_inspector(folder: Path, dependencies: str) -> None:
+    """Builds the async example from git, and then from the packed crates, with their API documentation."""
+    from_git, packed = folder / "from-git", folder / "packed"
+    create(from_git, "inspector", dependencies)
+    cargo(from_git, "build")
+    fill_registry(folder / "registry", from_git)
+    create(packed, "inspector", re.sub(r"\{ git = [^}]*\}", '"0.1"', dependencies))
+    (packed / ".cargo").mkdir()
+    source = '[source.crates-io]\nreplace-with = "local"\n[source.local]\ndirectory = "../registry"\n'
+    (packed / ".cargo/config.toml").write_text(source, encoding="utf-8")
+    cargo(packed, "build")
+    cargo(packed, "doc", "--no-deps", *(f"--package={name}" for name in LIBRARIES))
 
 
 def run(project: Path) -> list[str]:
@@ -55,10 +98,12 @@ def run(project: Path) -> list[str]:
 def main() -> None:
     """Tries the manual's dependencies with and without its patches."""
     page = (ROOT / "docs/src/embedding.md").read_text(encoding="utf-8")
-    shown = re.findall(r"^```toml\n(.*?)^```", page, re.MULTILINE | re.DOTALL)[0].replace("URL", ROOT.as_uri())
+    of_inspector, shown = re.findall(r"^```toml\n(.*?)^```", page.replace("URL", ROOT.as_uri()), re.MULTILINE | re.DOTALL)[:2]
+    build_inspector(Path(sys.argv[1]), of_inspector)
     for name, dependencies, warnings in [("patched", shown, 0), ("unpatched", shown.split("[patch")[0], 1)]:
         project = Path(sys.argv[1], name)
-        build(project, dependencies)
+        create(project, "cart", dependencies)
+        cargo(project, "build")
         for said in run(project):
             if said.count(WARNING) != warnings:
                 sys.exit(f"{name}: expected {warnings} warnings:\n{said}")
