@@ -30,7 +30,7 @@ use crate::random::Random;
 use crate::sorted::{Sort, SortedMap, SortedSet};
 use crate::time::Time;
 
-/// One step begins no search after it has checked this many legs. It looks for better ways only within a sixth of that.
+/// One step begins no search after this much work, in the router's unit. It looks for better ways only within a third of that.
 const WORK: usize = 12_000;
 /// A better way must save this many seconds, and the time of a stop.
 const GAIN: f64 = 1.5;
@@ -443,7 +443,7 @@ impl Dispatcher {
             };
             let latest = arrival - stops * gait.stop - GAIN;
             let is_due = age >= REVIEW / 2.0 || (age >= GAIN && arrival > promised + GAIN);
-            if trip.can_drive && is_due && free < latest && router.work < WORK / 6 {
+            if trip.can_drive && is_due && free < latest && router.work < WORK / 3 {
                 (router.trips[slot].state, router.trips[slot].searched) =
                     (State::Travelling(arrival), router.now);
                 router.improve(slot, latest);

@@ -1,6 +1,7 @@
 //! The pieces of a way: lanes, and straight lines over open floor. Which of them a robot may take, and when.
 
 use alloc::vec::Vec;
+use core::cell::Cell;
 
 use super::booking::{Body, Move};
 use super::gait::{Direction, Timing};
@@ -44,6 +45,8 @@ pub(super) struct Terrain<'a> {
     /// The seconds that it must expect to queue at each bottleneck. Infinite for one that it must not enter.
     pub(super) tolls: &'a SortedMap<Bottleneck, f64>,
     pub(super) now: f64,
+    /// The marks of the timetable that the searches have looked at. Where many robots are planned, that is most of their work.
+    pub(super) marks: &'a Cell<usize>,
 }
 
 impl Terrain<'_> {
@@ -52,6 +55,12 @@ impl Terrain<'_> {
             line,
             radius: self.body.radius,
         }
+    }
+
+    /// Adds the times within `span` in which others need the floor of `capsule`, or one of the `zones`.
+    fn add_busy(&self, capsule: Capsule, zones: &[(u32, bool)], span: [f64; 2], busy: &mut Vec<Busy>) {
+        let marks = self.timetable.busy(self.seeker, capsule, zones, span, busy);
+        self.marks.set(self.marks.get() + marks);
     }
 
     pub(super) fn allows(&self, leg: Leg, line: Line) -> bool {
@@ -167,8 +176,7 @@ impl Terrain<'_> {
         let mut add = |line: Line, zones: &[(u32, bool)], [from, until]: [f64; 2]| {
             let (known, until) = (busy.len(), until + self.body.gait.tail());
             let span = [span[0] + from, span[1] + until];
-            self.timetable
-                .busy(self.seeker, self.capsule(line), zones, span, busy);
+            self.add_busy(self.capsule(line), zones, span, busy);
             busy[known..]
                 .iter_mut()
                 .for_each(|it| (it.begin, it.end) = (it.begin - until, it.end - from));
@@ -222,16 +230,8 @@ impl Terrain<'_> {
             None => &self.kinds.zones.on([[at.point; 2]].into_iter()),
         };
         busy.clear();
-        self.timetable.busy(
-            self.seeker,
-            Capsule {
-                line: [at.point; 2],
-                radius,
-            },
-            zones,
-            ALWAYS,
-            busy,
-        );
+        let line = [at.point; 2];
+        self.add_busy(Capsule { line, radius }, zones, ALWAYS, busy);
     }
 
     /// The times in which it can stand there, in order.

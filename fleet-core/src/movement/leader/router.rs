@@ -4,6 +4,7 @@ use alloc::collections::VecDeque;
 use alloc::sync::Arc;
 use alloc::vec;
 use alloc::vec::Vec;
+use core::cell::Cell;
 use core::time::Duration;
 
 use super::booking::{Action, Booking};
@@ -28,11 +29,13 @@ const HELPERS: usize = 12;
 /// A robot loses its way to more urgent ones at most this often on one errand.
 const DISPLACED: u32 = 3;
 /// After this much work in one step, all searches fail. With the search that is under way then, the step ends within 0.1 s.
-const MOST_WORK: usize = 28_000;
+const MOST_WORK: usize = 24_000;
 /// What a usual core needs to check a leg, which is the unit of the router's work.
 pub(super) const LEG: Duration = Duration::from_nanos(2300);
 /// To check a leg takes about as long as this many moves or vertices take elsewhere.
 const PER_LEG: usize = 16;
+/// A search counts one more leg for this many marks of the timetable. On a crowded floor, one leg passes hundreds of them.
+const MARKS_A_LEG: usize = 50;
 /// A roadmap with more vertices does not fit into the processor's cache, so each of them takes twice as long.
 const CACHED: usize = 8192;
 /// A robot with more seconds to its bottleneck first comes nearer. Its arrival is too uncertain to keep the bottleneck free for it.
@@ -269,6 +272,7 @@ impl Router {
             }
             Aim::Aside => (None, None),
         };
+        let marks = Cell::new(0);
         let terrain = Terrain {
             kinds: &self.kinds,
             layout: &self.layout,
@@ -279,16 +283,19 @@ impl Router {
             body: self.timetable[slot].body,
             tolls: &tolls,
             now: self.now,
+            marks: &marks,
         };
         let ways = Ways {
             terrain,
             trips: &self.trips,
             latest,
         };
-        match aim {
+        let way = match aim {
             Aim::Errand(errand) => ways.to_stop(errand, field.as_deref()?, onward.as_deref(), &mut self.work),
             _ => ways.aside(field.as_deref(), &mut self.work),
-        }
+        };
+        self.work += marks.get() / MARKS_A_LEG;
+        way
     }
 
     /// Books a way for the robot's own aim, or for `another`. Returns whether it has one.

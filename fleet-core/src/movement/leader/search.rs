@@ -25,6 +25,8 @@ const HASTE: f64 = 1.1;
 const CORNER: f64 = 0.7;
 /// After each such number of legs, the rest counts half as much again.
 const PATIENCE: usize = 1500;
+/// Legs that pass more marks of the timetable than this take longer to check, so they use up the patience sooner.
+const CROWDED: usize = 100;
 /// The longest straight line, in usual lanes.
 const LONGEST: f64 = 64.0;
 
@@ -105,6 +107,9 @@ pub(super) struct Search<'a> {
     items: Vec<(Item, f64, f64)>,
     open: BinaryHeap<Reverse<(i64, Reverse<u32>)>>,
     haste: f64,
+    /// The marks that were looked at before this search, and the effort at which its haste grows next.
+    earlier_marks: usize,
+    hastens_at: usize,
     /// By vertex: its place in `sites`. The first of those is a goal between the lanes.
     numbers: Vec<u32>,
     sites: Vec<Site>,
@@ -136,6 +141,8 @@ impl<'a> Search<'a> {
                 } else {
                     HASTE
                 },
+            earlier_marks: terrain.marks.get(),
+            hastens_at: PATIENCE,
             numbers: vec![0; roadmap.vertex_count()],
             sites: vec![Site::default()],
             gaps: Vec::new(),
@@ -415,8 +422,9 @@ impl<'a> Search<'a> {
 
     fn count_work(&mut self) {
         self.work += 1;
-        if self.work.is_multiple_of(PATIENCE) {
-            self.haste *= 1.5;
+        let marks = self.terrain.marks.get() - self.earlier_marks;
+        if self.work.max(marks / CROWDED) >= self.hastens_at {
+            (self.haste, self.hastens_at) = (self.haste * 1.5, self.hastens_at + PATIENCE);
             let items = core::mem::take(&mut self.open).into_iter();
             self.open = items
                 .map(|Reverse((_, Reverse(item)))| self.entry(item))

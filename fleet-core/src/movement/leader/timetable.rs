@@ -278,6 +278,7 @@ impl Timetable {
     }
 
     /// Adds the times in which others need `capsule` or one of the `zones` to `found`: all that reach into `span`, and some more.
+    /// Returns the number of marks that it has looked at.
     pub(super) fn busy(
         &self,
         seeker: &Seeker,
@@ -285,13 +286,15 @@ impl Timetable {
         zones: &[(u32, bool)],
         span: [f64; 2],
         found: &mut Vec<Busy>,
-    ) {
+    ) -> usize {
+        let mut marks = 0;
         let counts = |&(slot, k): &(usize, usize)| {
             let booking = &self[slot];
             let is_over = !booking.is_last(k) && !booking.body.is_fixed && booking.release(k) <= span[0];
             slot != seeker.slot && !is_over && (k <= booking.granted || booking.moves[k - 1].start < span[1])
         };
         self.marks.near(capsule, |mark| {
+            marks += 1;
             if let Some((slot, k)) = self.find(mark.id).filter(counts)
                 && mark.capsule.overlaps(&capsule)
             {
@@ -307,6 +310,7 @@ impl Timetable {
                 self.add_busy((slot, k), seeker.yields[slot], *begins, found);
             }
         }
+        marks
     }
 
     /// With `while_waiting`, the robot is in the way also where it waits for this move.
