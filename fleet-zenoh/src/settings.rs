@@ -21,6 +21,9 @@ const SHORTEST_RETRY: Duration = Duration::from_millis(1);
 /// it after 3 s, and Zenoh's own never do. Linux repeats an unanswered request after 1 and 3 s, or each second up to 5 s,
 /// and next after 7 s. So with Zenoh's links, an attempt has long succeeded at this time, or has had no answer.
 const ATTEMPT: Duration = Duration::from_millis(6500);
+/// The time of an attempt if discovery opens all links. It must never run out, for the reason above, and it need not: QUIC ends a
+/// silent handshake after 30 s, and meanwhile the other end connects instead.
+const ENDLESS_ATTEMPT: Duration = Duration::from_secs(120);
 /// The most programs that one is linked with. Zenoh's own limit is 1,000, and it refuses the next without a word.
 const SESSIONS: usize = 16_384;
 /// What a silent router has parted comes together within 3 s, and a client soon tries its next router.
@@ -73,6 +76,7 @@ pub struct ZenohSettings {
     /// How long one attempt to connect may take. It is raised to two leases, and a client or router takes at most 2 s
     /// or two leases. Closing the session waits for an attempt that has no answer. The default is 6.5 s. An attempt
     /// that runs out during its handshake can leave the link dead: for 3 s, or [without the fix](crate::has_tcp_fix) for good.
+    /// So this limit does not apply to a node that has all of its links from [`discovery`](Self::discovery).
     pub attempt: Duration,
     /// Silence of this node after which the **other end** gives up the link. This node goes by the lease of the other
     /// end, so set both. At least 20 ms; the default is 1 s. Zenoh's own default is 10 s, and the router of ROS 2 has 60 s.
@@ -311,6 +315,12 @@ impl ZenohSettings {
         ))
     }
 
+    /// Whether no link comes from a list of addresses, or from Zenoh's own scouting.
+    fn lists_no_address(&self) -> bool {
+        let listens_for_quic_only = self.listen.iter().all(|it| it.starts_with("quic/"));
+        self.connect.is_empty() && listens_for_quic_only && !self.multicast && !self.gossip
+    }
+
     fn quic(&self) -> Quic {
         if self.is_secure() {
             Quic::Secure
@@ -362,6 +372,7 @@ impl ZenohSettings {
         let tries = if self.mode == Mode::Client { "0" } else { "-1" };
         let retry = self.retry.as_millis();
         let attempt = match self.mode {
+            _ if self.discovery.is_some() && self.lists_no_address() => ENDLESS_ATTEMPT,
             Mode::Client | Mode::Router => self.attempt.min(ROUTED_ATTEMPT),
             Mode::Peer => self.attempt,
         };
@@ -454,6 +465,19 @@ mod tests {
             ("scouting/gossip/enabled", "false"),
         ] {
             assert_eq!(config.get_json(field).unwrap(), value, "{field}");
+        }
+    }
+
+    #[test]
+    fn an_attempt_of_discovery_outlasts_a_silent_handshake_unless_an_address_is_listed() {
+        for (connect, time) in [(vec![], "120000"), (vec!["tcp/10.0.0.1:7447".into()], "6500")] {
+            let settings = ZenohSettings {
+                discovery: Some(Discovery::new("blue".parse().unwrap())),
+                connect,
+                ..ZenohSettings::default()
+            };
+            let config = settings.config().unwrap();
+            assert_eq!(config.get_json("transport/unicast/open_timeout").unwrap(), time);
         }
     }
 
