@@ -1,5 +1,7 @@
-//! What certificates and rules cost: the median round trip of a frame of 64 bytes between a robot and an orchestrator,
-//! and how long a session takes to open.
+//! What each kind of link costs, and what certificates and rules add: the round trip of a frame of 64 bytes between a robot and
+//! an orchestrator, the processor time and the packets of both ends for it, and how long a session takes to open.
+//!
+//! The packets are those of the whole loopback interface, so the machine should be idle. Only Linux counts them.
 //!
 //! `cargo bench -p fleet-zenoh --features tls --bench security`
 
@@ -15,6 +17,7 @@ use fleet_core::{NodeId, UtcTime};
 use fleet_zenoh::audit::{Audit, Keep, Watch};
 use fleet_zenoh::certs::{Authority, Identity, Request, Role};
 use fleet_zenoh::{Access, Arrivals, Seat, Tls, ZenohSettings, ZenohTransport};
+use nix::time::{ClockId, clock_gettime};
 use zenoh::{Config, Session, Wait};
 
 /// How often each pair has its turn, and how many round trips that are.
@@ -33,6 +36,35 @@ fn open(config: Config) -> (Session, Duration) {
     let start = Instant::now();
     let session = zenoh::open(config).wait().unwrap();
     (session, start.elapsed())
+}
+
+/// What this process has used so far.
+#[derive(Clone, Copy, Default)]
+struct Usage {
+    processor: Duration,
+    packets: u64,
+    bytes: u64,
+}
+
+impl Usage {
+    fn now() -> Self {
+        let count = |name| {
+            let text = fs::read_to_string(format!("/sys/class/net/lo/statistics/{name}")).unwrap_or_default();
+            text.trim().parse().unwrap_or(0)
+        };
+        Usage {
+            processor: clock_gettime(ClockId::CLOCK_PROCESS_CPUTIME_ID).unwrap().into(),
+            packets: count("tx_packets"),
+            bytes: count("tx_bytes"),
+        }
+    }
+
+    fn add_since(&mut self, before: Usage) {
+        let now = Usage::now();
+        self.processor += now.processor.saturating_sub(before.processor);
+        self.packets += now.packets - before.packets;
+        self.bytes += now.bytes - before.bytes;
+    }
 }
 
 fn free_port() -> u16 {
@@ -85,12 +117,14 @@ struct Pair {
     /// How long the orchestrator's session took to open.
     opened: Duration,
     times: Vec<Duration>,
+    usage: Usage,
     _sessions: [Session; 2],
 }
 
 impl Pair {
+    /// `what` begins with the protocol.
     fn new(what: &'static str, [mut chief, mut robot]: [ZenohSettings; 2], has_rules: bool) -> Self {
-        let protocol = if chief.tls.is_some() { "tls" } else { "tcp" };
+        let protocol = what.split(',').next().unwrap();
         let endpoint = format!("{protocol}/127.0.0.1:{}", free_port());
         chief.listen.push(endpoint.clone());
         robot.connect.push(endpoint);
@@ -124,17 +158,20 @@ impl Pair {
             echo,
             opened,
             times: Vec::new(),
+            usage: Usage::default(),
             _sessions: [center, edge],
         }
     }
 
     fn take_turn(&mut self, frame: &Arc<[u8]>) {
+        let before = Usage::now();
         for _ in 0..ROUNDS {
             let start = Instant::now();
             self.robot.send(to(CHIEF, frame.clone())).unwrap();
             black_box(self.robot.recv_timeout(LONG).unwrap());
             self.times.push(start.elapsed());
         }
+        self.usage.add_since(before);
     }
 
     /// Ends it, and returns the median of its round trips.
@@ -144,10 +181,15 @@ impl Pair {
         self.times.sort();
         let at = |share: usize| self.times[self.times.len() * share / 100].as_nanos() as f64 / 1e3;
         let (half, most, opened) = (at(50), at(99), self.opened);
+        let each = |total: f64| total / self.times.len() as f64;
         println!(
-            "{:<26} median {half:>6.1} us, {:.2} of tcp   p99 {most:>6.1} us   open {opened:>8.1?}",
+            "{:<26} median {half:>6.1} us, {:.2} of tcp   p99 {most:>6.1} us   processor {:>6.1} us   \
+             {:.2} packets of {:.0} bytes in all   open {opened:>8.1?}",
             self.what,
-            half / tcp.unwrap_or(half)
+            half / tcp.unwrap_or(half),
+            each(self.usage.processor.as_secs_f64() * 1e6),
+            each(self.usage.packets as f64),
+            each(self.usage.bytes as f64),
         );
         half
     }
@@ -182,9 +224,10 @@ fn main() {
     );
     let pair = |fleet: &Fleet| [CHIEF, ROBOT].map(|node| fleet.settings(node));
     let pairs = || {
-        let plain = [ZenohSettings::default(), ZenohSettings::default()];
         vec![
-            Pair::new("tcp", plain, false),
+            Pair::new("tcp", Default::default(), false),
+            Pair::new("quic, no certificates", Default::default(), false),
+            Pair::new("quic, rules for 50 robots", pair(&few), true),
             Pair::new("tls, no rules", pair(&few), false),
             Pair::new("tls, rules for 50 robots", pair(&few), true),
             Pair::new("tls, rules for 500 robots", pair(&many), true),

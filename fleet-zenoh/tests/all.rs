@@ -46,5 +46,8 @@ mod stock;
 #[cfg(feature = "tls")]
 mod tls;
 mod transport;
+#[cfg(feature = "tls")]
+#[path = "shared/udp_port.rs"]
+mod udp_port;
 #[path = "shared/waiting.rs"]
 mod waiting;

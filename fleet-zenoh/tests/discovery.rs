@@ -1,33 +1,21 @@
 //! Nodes that find each other through a seed on this machine. The tests of the programs have those with multicast.
 
-use std::net::{Ipv4Addr, UdpSocket};
-use std::time::Duration;
+use std::thread;
+use std::time::{Duration, Instant};
 
 use fleet_core::transport::Destination;
 use fleet_core::{NodeId, RobotId};
 use fleet_zenoh::certs::Role;
+use fleet_zenoh::key::Topic;
 use fleet_zenoh::{Discovery, FleetId, Mode, Seat, ZenohSettings, ZenohTransport};
+use zenoh::qos::CongestionControl;
 use zenoh::{Session, Wait};
 
-use crate::loopback::{new_fleet, until};
+use crate::loopback::{LONG, new_fleet, until};
 use crate::secure::{Fleet, now};
-
-/// A UDP port that the nodes of one test can share, and that nobody else gets meanwhile.
-struct Port(UdpSocket);
+use crate::udp_port::Port;
 
 impl Port {
-    fn new() -> Self {
-        let socket = UdpSocket::bind((Ipv4Addr::LOCALHOST, 0)).unwrap();
-        socket2::SockRef::from(&socket).set_reuse_address(true).unwrap();
-        // A connected socket takes no datagram away from the nodes.
-        socket.connect(socket.local_addr().unwrap()).unwrap();
-        Port(socket)
-    }
-
-    fn number(&self) -> u16 {
-        self.0.local_addr().unwrap().port()
-    }
-
     fn with_discovery(&self, mut settings: ZenohSettings, fleet: &FleetId) -> ZenohSettings {
         let mut discovery = Discovery::new(fleet.clone());
         (discovery.multicast, discovery.port) = (false, self.number());
@@ -96,9 +84,87 @@ fn discovery_admits_only_whom_the_certificates_admit() {
     until("the revoked one has passed the handshake", || {
         links(&sessions[2]) == 2
     });
-    std::thread::sleep(Duration::from_secs(2)); // the others have tried several times by then
+    thread::sleep(Duration::from_secs(2)); // the others have tried several times by then
     assert!(!reaches(&mut first, 3) && !reaches(&mut revoked, 1));
     assert_eq!([links(&of_other_authority), links(&plain)], [0, 0]);
+}
+
+#[test]
+fn a_robot_whose_certificate_has_expired_is_linked_again_with_the_renewed_one() {
+    let (port, mut fleet, blue) = (Port::new(), Fleet::new("blue"), "blue".parse().unwrap());
+    let names = [1, 2].map(|k| NodeId::from_u128(k).to_string());
+    let [_, second] = [0, 1].map(|k| fleet.issue(Role::Robot, &names[k]));
+    let renew = |fleet: &mut Fleet, since, folder: &str| {
+        let (validity, into) = (Some(Duration::from_secs(3_600)), fleet.folder.path(folder));
+        fleet
+            .authority
+            .renew(&second.identity, validity, since, &into)
+            .unwrap();
+    };
+    let open =
+        |fleet: &Fleet, folder: &str| port.with_discovery(fleet.settings(folder), &blue).open().unwrap();
+    let first = open(&fleet, &names[0]);
+    renew(&mut fleet, now() - Duration::from_secs(3_592), "short");
+    let short_lived = open(&fleet, "short");
+    until("they are linked", || links(&first) == 1);
+    until("the link ends with the certificate", || links(&first) == 0);
+
+    drop(short_lived);
+    renew(&mut fleet, now(), "renewed");
+    let renewed = open(&fleet, "renewed");
+    let mut ends = [(&first, 1), (&renewed, 2)].map(|(session, k)| {
+        ZenohTransport::join(session, Seat::robot(blue.clone(), RobotId::from_u128(k))).unwrap()
+    });
+    until("the first robot takes it without a restart", || {
+        ends[0].is_heard(Destination::Node(NodeId::from_u128(2)))
+    });
+}
+
+/// Sends a thousand messages of 1 MB to the other robot, and checks as many that come from there.
+fn flood(session: &Session, topic: &Topic, [own, other]: [NodeId; 2]) {
+    let message = |number: u32| number.to_le_bytes().repeat(250_000);
+    let samples = session.declare_subscriber(topic.key_of(other)).wait().unwrap();
+    let publisher = session.declare_publisher(topic.key_of(own));
+    let publisher = publisher
+        .congestion_control(CongestionControl::Block)
+        .wait()
+        .unwrap();
+    until("the other robot listens", || {
+        publisher.matching_status().wait().unwrap().matching()
+    });
+    thread::scope(|scope| {
+        scope.spawn(|| (0..1_000).for_each(|number| publisher.put(message(number)).wait().unwrap()));
+        for number in 0..1_000 {
+            let sample = samples.recv_timeout(LONG).unwrap().expect("the flood goes on");
+            assert!(
+                *sample.payload().to_bytes() == message(number),
+                "message {number} is wrong"
+            );
+        }
+    });
+}
+
+#[test]
+#[ignore = "runs in `.ci/release quic`"]
+fn two_robots_flood_each_other_with_two_gigabytes() {
+    let (mut fleet, blue) = (Fleet::new("blue"), "blue".parse().unwrap());
+    let (one, two) = (NodeId::from_u128(1), NodeId::from_u128(2));
+    let topic = Topic::new(&blue, "flood").unwrap();
+    for node in [one, two] {
+        fleet.issue(Role::Robot, &node.to_string());
+    }
+    for settings in [
+        [one, two].map(|node| fleet.settings(&node.to_string())),
+        Default::default(),
+    ] {
+        let (port, began) = (Port::new(), Instant::now());
+        let sessions = settings.map(|it| port.with_discovery(it, &blue).open().unwrap());
+        thread::scope(|scope| {
+            scope.spawn(|| flood(&sessions[0], &topic, [one, two]));
+            flood(&sessions[1], &topic, [two, one]);
+        });
+        println!("2 GB have arrived after {:.0?}", began.elapsed());
+    }
 }
 
 #[test]

@@ -58,7 +58,7 @@ fn a_silent_link_is_noticed_after_its_lease_and_comes_back() {
 
 #[test]
 fn a_link_that_moves_nothing_keeps_nobody_waiting() {
-    let (mut a, mut b, relay, _sessions) = ends();
+    let (mut a, mut b, relay, sessions) = ends();
     relay.set_open(false);
     // More than all buffers on the way hold, short and long.
     let mut slowest = Duration::ZERO;
@@ -90,6 +90,8 @@ fn a_link_that_moves_nothing_keeps_nobody_waiting() {
             break;
         }
     }
+    // Over QUIC, bulk is still queued. Zenoh hangs if a session closes while such a link is silent, so the relay ends last.
+    drop((a, b, sessions));
 }
 
 #[test]

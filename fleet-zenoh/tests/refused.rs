@@ -14,7 +14,7 @@ use fleet_zenoh::{Arrivals, Seat, ZenohSettings, ZenohTransport};
 use serde_json::Value;
 use zenoh::{Session, Wait};
 
-use crate::loopback::{LONG, until};
+use crate::loopback::{LONG, is_over_quic, until};
 use crate::secure::{Fleet, now};
 
 const CHIEF: NodeId = NodeId::from_u128(0xc0);
@@ -293,7 +293,10 @@ fn expired_foreign_and_missing_certificates_make_no_link() {
     let world = &*WORLD;
     let expired = world.lawless(EXPIRED);
     world.line("unknown", "link", "certificate expired");
-    world.line(&world.endpoint, "link", "CertificateExpired");
+    // Zenoh's QUIC link does not tell the refused end why.
+    if !is_over_quic() {
+        world.line(&world.endpoint, "link", "CertificateExpired");
+    }
 
     // Of another authority, for the same name. It trusts that of the fleet.
     let mut red = Fleet::new("blue");
@@ -358,6 +361,11 @@ fn without_certificates_nobody_gets_in() {
     let mut open = ZenohSettings::default();
     open.connect.push(world.endpoint.replace("tls/", "tcp/"));
     let session = open.open().unwrap();
-    world.line("unknown", "link", "corrupt message");
+    let why = if is_over_quic() {
+        "authentication failed"
+    } else {
+        "corrupt message"
+    };
+    world.line("unknown", "link", why);
     assert!(!world.is_linked(&session));
 }

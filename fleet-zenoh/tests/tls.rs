@@ -12,7 +12,7 @@ use fleet_zenoh::link::{LinkSettings, Links};
 use fleet_zenoh::{FleetId, Mode, Runner, Seat, Turn, ZenohTransport, monotonic};
 use zenoh::{Session, Wait};
 
-use crate::loopback::{LONG, connected, listening, listening_with, new_fleet, until};
+use crate::loopback::{LONG, connected, is_over_quic, listening, listening_with, new_fleet, until};
 use crate::relay::Relay;
 use crate::secure::Fleet;
 
@@ -148,7 +148,9 @@ fn who_listens_on_the_way_reads_nothing_over_tls_and_everything_without() {
     let relay = Relay::new(&endpoint);
     let robot = fleet.connected(&name(1), relay.endpoint());
     work(&center, &[robot], fleet.authority.fleet(), SECRET);
-    assert!(relay.has_heard(&[22, 3]), "a handshake of TLS has passed");
+    // A first packet of QUIC names its version 1, and one of TLS its kind and version.
+    let handshake: &[u8] = if is_over_quic() { &[0, 0, 0, 1] } else { &[22, 3] };
+    assert!(relay.has_heard(handshake), "a handshake has passed");
     assert!(!relay.has_heard(SECRET));
     assert!(!relay.has_heard(name(1).as_bytes()), "nor who speaks to whom");
 

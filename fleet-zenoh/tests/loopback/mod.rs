@@ -1,4 +1,4 @@
-//! Zenoh sessions on this machine, over TCP, on ports that nobody uses.
+//! Zenoh sessions on this machine, on ports that nobody uses. They are linked over TCP and TLS, or with `FLEET_LINKS=quic` over QUIC.
 
 use std::sync::atomic::{AtomicU32, Ordering};
 
@@ -15,12 +15,22 @@ pub(crate) fn listening(connect: &[String]) -> (Session, String) {
     listening_with(&settings, "tcp")
 }
 
+/// Whether this run tries QUIC in place of TCP and TLS.
+pub(crate) fn is_over_quic() -> bool {
+    std::env::var("FLEET_LINKS").is_ok_and(|links| links == "quic")
+}
+
 /// A session with these settings that listens.
 pub(crate) fn listening_with(settings: &ZenohSettings, protocol: &str) -> (Session, String) {
-    let endpoint = format!("{protocol}/127.0.0.1:{}", free_port());
-    let mut settings = settings.clone();
-    settings.listen.push(endpoint.clone());
-    (settings.open().unwrap(), endpoint)
+    let protocol = if is_over_quic() { "quic" } else { protocol };
+    let open = || {
+        let endpoint = format!("{protocol}/127.0.0.1:{}", free_port());
+        let mut settings = settings.clone();
+        settings.listen.push(endpoint.clone());
+        settings.open().map(|session| (session, endpoint))
+    };
+    // Only the TCP port is kept free. The UDP port of the same number is taken in rare cases.
+    open().or_else(|_| open()).unwrap()
 }
 
 /// A session that only connects.

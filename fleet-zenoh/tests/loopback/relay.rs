@@ -1,7 +1,8 @@
 //! A link that can fall silent, as a radio does: nothing arrives, and nobody is told. Or it is slow, and loses packets.
 
+use std::collections::HashMap;
 use std::io::{ErrorKind, Read, Write};
-use std::net::{TcpListener, TcpStream};
+use std::net::{SocketAddr, TcpListener, TcpStream, UdpSocket};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{Receiver, Sender, channel};
 use std::sync::{Arc, Mutex};
@@ -44,6 +45,10 @@ impl Relay {
     pub(crate) fn with(endpoint: &str, conditions: Conditions) -> Self {
         let (protocol, target) = endpoint.split_once('/').unwrap();
         let target = target.to_owned();
+        if protocol == "quic" {
+            assert!(conditions.delay.is_zero(), "only the relay for TCP can be slow");
+            return Relay::of_datagrams(target.parse().unwrap());
+        }
         let listener = TcpListener::bind("127.0.0.1:0").unwrap();
         listener.set_nonblocking(true).unwrap();
         let relay = Relay {
@@ -73,6 +78,52 @@ impl Relay {
                     })),
                     Err(_) => thread::sleep(LOOK),
                 }
+            }
+        });
+        relay
+    }
+
+    /// Each sender gets a socket of its own towards the `target`. A silent relay drops what comes.
+    fn of_datagrams(target: SocketAddr) -> Self {
+        let bind = || {
+            let socket = UdpSocket::bind("127.0.0.1:0").unwrap();
+            socket.set_read_timeout(Some(50 * LOOK)).unwrap();
+            Arc::new(socket)
+        };
+        let near = bind();
+        let relay = Relay {
+            endpoint: format!("quic/{}", near.local_addr().unwrap()),
+            open: Arc::new(AtomicBool::new(true)),
+            over: Arc::default(),
+            heard: Arc::default(),
+        };
+        let (open, over, heard) = (relay.open.clone(), relay.over.clone(), relay.heard.clone());
+        let receive = move |socket: &UdpSocket| {
+            let mut bytes = [0; 2_048];
+            while !over.load(Ordering::Relaxed) {
+                if let (Ok((length, from)), true) =
+                    (socket.recv_from(&mut bytes), open.load(Ordering::Relaxed))
+                {
+                    heard.lock().unwrap().push(bytes[..length].to_vec());
+                    return Some((bytes[..length].to_vec(), from));
+                }
+            }
+            None
+        };
+        thread::spawn(move || {
+            let mut senders = HashMap::new();
+            while let Some((datagram, sender)) = receive(&near) {
+                let far = senders.entry(sender).or_insert_with(|| {
+                    let (far, near, receive) = (bind(), near.clone(), receive.clone());
+                    let answers = far.clone();
+                    thread::spawn(move || {
+                        while let Some((answer, _)) = receive(&answers) {
+                            let _ = near.send_to(&answer, sender);
+                        }
+                    });
+                    far
+                });
+                let _ = far.send_to(&datagram, target);
             }
         });
         relay

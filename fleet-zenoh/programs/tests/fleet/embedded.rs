@@ -10,7 +10,8 @@ use fleet_core::health::{Level, Status};
 use fleet_core::{Body, Place, Pose, Progress, Task, Time};
 use serde_json::Value;
 
-use crate::processes::{Process, err, folder, free_port, out, outside_of_fleets, path, until, until_ok};
+use crate::processes::{Process, err, folder, out, outside_of_fleets, path, until, until_ok};
+use crate::udp_port::Port;
 
 #[allow(unreachable_pub)]
 #[path = "../../../examples/join_site.rs"]
@@ -23,10 +24,15 @@ fn checkout() -> PathBuf {
     root.canonicalize().unwrap()
 }
 
-/// The blocks of code in this `language` that the section has. Their paths lead into this checkout.
+/// The blocks of code in this `language` that the section has.
 fn blocks(language: &str) -> Vec<String> {
-    let page = fs::read_to_string(checkout().join("docs/src/embedding.md")).unwrap();
-    let section = page.split("\n## ").find(|part| part.starts_with("Join a site"));
+    blocks_of("embedding.md", "Join a site", language)
+}
+
+/// The same for any section of the manual. The paths in the blocks lead into this checkout.
+fn blocks_of(page: &str, heading: &str, language: &str) -> Vec<String> {
+    let page = fs::read_to_string(checkout().join("docs/src").join(page)).unwrap();
+    let section = page.split("\n## ").find(|part| part.starts_with(heading));
     let fence = format!("```{language}\n");
     let blocks = section.expect("the section").split(&fence).skip(1);
     let here = format!("\"{}/", checkout().display());
@@ -40,35 +46,31 @@ fn blocks(language: &str) -> Vec<String> {
         .collect()
 }
 
-/// A folder with the manual's files and certificates, and free ports in place of its own.
+/// A folder with the manual's files and certificates, and a free port for discovery.
 struct Site {
     folder: PathBuf,
-    ports: [u16; 3],
+    port: Port,
 }
 
 impl Site {
     fn new(name: &str) -> Self {
         let site = Site {
             folder: folder(name),
-            ports: [(); 3].map(|()| free_port()),
+            port: Port::new(),
         };
         for (file, text) in ["robot.toml", "fleet.toml"].iter().zip(&blocks("toml")[1..]) {
-            fs::write(site.folder.join(file), site.with_ports(text)).unwrap();
+            let text = format!("link.discovery_port = {}\n{text}", site.port.number());
+            fs::write(site.folder.join(file), text).unwrap();
         }
         site.run(&blocks("sh")[0]);
         site
-    }
-
-    fn with_ports(&self, text: &str) -> String {
-        let replace = |text: String, (k, port)| text.replace(&format!(":745{k}"), &format!(":{port}"));
-        (1..).zip(self.ports).fold(text.to_owned(), replace)
     }
 
     fn shell(&self, script: &str) -> Command {
         let programs = Path::new(path("fleetctl")).parent().unwrap().display();
         let mut shell = outside_of_fleets(Command::new("sh"));
         shell.env("PATH", format!("{programs}:{}", std::env::var("PATH").unwrap()));
-        shell.args(["-ec", &self.with_ports(script)]);
+        shell.args(["-ec", script]);
         shell.current_dir(&self.folder).stdin(Stdio::null());
         shell
     }
@@ -263,7 +265,7 @@ fn a_robot_that_cannot_join_names_the_setting() {
     for (old, new, words) in [
         ("robot.id =", "robot.name =", "unknown field `name`"),
         ("robot.id =", "# robot.id =", "robot.id: is missing"),
-        ("link.connect", "# link.connect", "link.connect: is missing"),
+        ("link.seeds", "# link.seeds", "link.connect: is missing"),
         ("certs/cart-1", "certs/anna", "fleetctl certs issue robot cart-1"),
         ("\"hall\"", "\"yard\"", "tls.folder: is of the fleet hall"),
     ] {
@@ -287,7 +289,10 @@ fn the_manual_and_the_readme_show_the_whole_robot_in_40_lines() {
 fn the_robot_depends_on_no_web_server_telemetry_nvml_or_simulator() {
     let folder = folder("embedded-crate");
     let head = "[workspace]\n[package]\nname = 'cart'\nedition = '2024'\n";
-    fs::write(folder.join("Cargo.toml"), format!("{head}{}", blocks("toml")[0])).unwrap();
+    // This robot needs no patch. It gets those of the manual here, to show that they take effect.
+    let patches = &blocks_of("library.md", "The Zenoh adapter", "toml")[0];
+    let manifest = format!("{head}{}{patches}", blocks("toml")[0]);
+    fs::write(folder.join("Cargo.toml"), manifest).unwrap();
     fs::copy(checkout().join("Cargo.lock"), folder.join("Cargo.lock")).unwrap();
     fs::create_dir(folder.join("src")).unwrap();
     fs::write(folder.join("src/main.rs"), EXAMPLE).unwrap();

@@ -68,6 +68,8 @@ mod stock;
 mod task_files;
 mod traces;
 mod traffic;
+#[path = "../../../tests/shared/udp_port.rs"]
+mod udp_port;
 mod updates;
 mod upgrade;
 mod used_ids;
