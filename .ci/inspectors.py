@@ -28,7 +28,8 @@ class Copies:
     def start(self, name: str, *flags: str) -> None:
         with (self.folder / f"{name}.log").open("wb") as log:
             command = [str(self.program), name, *flags]
-            self.running[name] = subprocess.Popen(command, cwd=self.folder, stdin=subprocess.PIPE, stdout=log, stderr=log, bufsize=0)
+            copy = subprocess.Popen(command, cwd=self.folder, stdin=subprocess.PIPE, stdout=log, stderr=log, bufsize=0)
+        self.running[name] = copy
 
     def stop(self, name: str) -> None:
         copy = self.running.pop(name)

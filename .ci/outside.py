@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Builds the examples without a server in projects of their own, from the last commit of this repository.
 
-The argument is an empty folder for the projects. The example over TCP runs as five copies, and must say so if it lacks the patches
-of Zenoh. The async example needs no patch. It is built from git, and from the packed crates in a local registry.
+The argument is an empty folder for the projects. The example over TCP runs as five copies, and must say so if it lacks
+the patches of Zenoh. The async example needs no patch. It is built from git, and from the packed crates in a local registry.
 """
 
 import os

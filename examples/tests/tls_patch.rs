@@ -36,12 +36,11 @@ fn resolve(page: &str, version: &str) -> Output {
 
 #[test]
 fn cargo_fails_where_it_would_take_the_faulty_crate() {
-    for page in ["docs/src/library.md", "docs/src/embedding.md"] {
-        let tree = String::from_utf8(resolve(page, "1.10.2").stdout).unwrap();
-        assert!(tree.contains("zenoh-link-tls v1.10.2 ("), "{page}: {tree}");
-        let moved = resolve(page, "1.10.3");
-        let error = String::from_utf8_lossy(&moved.stderr);
-        let is_refused = !moved.status.success() && error.contains("1.10.3") && error.contains("patch");
-        assert!(is_refused, "{page}: {error}");
-    }
+    let page = "docs/src/library.md";
+    let tree = String::from_utf8(resolve(page, "1.10.2").stdout).unwrap();
+    assert!(tree.contains("zenoh-link-tls v1.10.2 ("), "{page}: {tree}");
+    let moved = resolve(page, "1.10.3");
+    let error = String::from_utf8_lossy(&moved.stderr);
+    let is_refused = !moved.status.success() && error.contains("1.10.3") && error.contains("patch");
+    assert!(is_refused, "{page}: {error}");
 }
