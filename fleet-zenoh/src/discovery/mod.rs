@@ -18,8 +18,8 @@ use crate::FleetId;
 
 /// How a node finds the others of its fleet. Put it into [`ZenohSettings::discovery`](crate::ZenohSettings::discovery).
 ///
-/// Discovery works over IPv4, and links each node with each other one. The links and the port of such a session are closed in
-/// the background, up to one [`retry`](crate::ZenohSettings::retry) after the session.
+/// Discovery works over IPv4, and links each node with each other one. Close or drop the session before your program exits, so that
+/// no other node waits for a handshake that will never end.
 ///
 /// ```no_run
 /// use fleet_zenoh::{Discovery, ZenohSettings};

@@ -5,15 +5,18 @@
 
 use std::hash::{BuildHasher, RandomState};
 use std::net::{SocketAddr, SocketAddrV4};
+use std::sync::{Mutex, mpsc};
 use std::time::Duration;
 
 use fleet_core::Time;
 use tokio::net::lookup_host;
+use tokio::sync::oneshot;
 use tokio::task::{JoinHandle, JoinSet};
-use tokio::time::{MissedTickBehavior, interval};
+use tokio::time::{MissedTickBehavior, interval, sleep};
 use zenoh::config::Locator;
 use zenoh::internal::runtime::{Runtime, RuntimeBuilder, ZRuntime};
-use zenoh::session::{WeakSession, ZenohId};
+use zenoh::sample::Locality;
+use zenoh::session::ZenohId;
 use zenoh::{Config, Session};
 
 use super::Discovery;
@@ -27,6 +30,26 @@ use crate::protocol::Quic;
 const LONGEST_PAUSE: Duration = Duration::from_secs(4);
 /// A node without any link searches at least this often. It is also the time between two looks at the interfaces.
 const SECOND: Duration = Duration::from_secs(1);
+/// The time that QUIC gets to tell the other ends that their links and handshakes have ended.
+const FAREWELL: Duration = Duration::from_millis(20);
+
+/// Ends discovery when it is dropped, and waits up to a second for that.
+///
+/// A program often exits right after it has closed its session. If it left a handshake unfinished, the other end would accept no
+/// link for 30 s. The next program would then leave its handshake unfinished too, and so on for ever.
+struct Ending {
+    signal: Option<oneshot::Sender<()>>,
+    has_ended: Mutex<mpsc::Receiver<()>>,
+}
+
+impl Drop for Ending {
+    fn drop(&mut self) {
+        drop(self.signal.take());
+        if let Ok(has_ended) = self.has_ended.get_mut() {
+            let _ = has_ended.recv_timeout(SECOND);
+        }
+    }
+}
 
 /// Opens a session with `config`. The node asks for lost links after each `retry`, and connects by this kind of `quic`.
 pub(crate) fn open(
@@ -70,7 +93,21 @@ pub(crate) fn open(
             pause: retry,
             searches: 0,
         };
-        ZRuntime::Net.spawn(task.run(session.downgrade()));
+        let ((signal, is_closed), (end, has_ended)) = (oneshot::channel(), mpsc::channel());
+        ZRuntime::Net.spawn(async move {
+            task.run(is_closed).await;
+            sleep(FAREWELL).await;
+            let _ = end.send(());
+        });
+        // Zenoh has no hook for the end of a session, but it drops the callbacks of all subscribers then.
+        let ending = Ending {
+            signal: Some(signal),
+            has_ended: Mutex::new(has_ended),
+        };
+        let unused = session
+            .declare_subscriber("discovery")
+            .allowed_origin(Locality::SessionLocal);
+        unused.callback(move |_| _ = &ending).background().await?;
         Ok(session)
     })
 }
@@ -111,13 +148,14 @@ async fn connect(runtime: &Runtime, zid: Zid, locator: Option<Locator>) -> bool 
 }
 
 impl Task {
-    async fn run(mut self, session: WeakSession) {
+    async fn run(mut self, mut is_closed: oneshot::Receiver<()>) {
         let (clock, mut rounds) = (monotonic(), interval(self.retry));
         rounds.set_missed_tick_behavior(MissedTickBehavior::Delay);
         // The extra byte tells a datagram that is too long.
         let [mut of_shared, mut of_own] = [[0; LONGEST + 1]; 2];
-        while !session.is_closed() {
+        loop {
             tokio::select! {
+                _ = &mut is_closed => break,
                 _ = rounds.tick() => self.begin_round(clock()).await,
                 Ok((length, from)) = self.sockets.shared.recv_from(&mut of_shared) => {
                     self.receive(&of_shared[..length], from, true, clock());
@@ -130,6 +168,7 @@ impl Task {
                 }
             }
         }
+        self.attempts.shutdown().await;
         // A session does not close a runtime that it was given.
         let _ = self.runtime.close().await;
     }
