@@ -21,6 +21,9 @@ use crate::task::Task;
 /// A robot beside the roadmap drives straight to a vertex within this many of the usual lanes. The nearest may be taken.
 const AROUND: f64 = 3.0;
 
+/// A line of sight keeps this many metres from all walls.
+const SIGHT: f64 = 1e-3;
+
 /// The roadmap of a fleet with traffic control, and how robots use it.
 ///
 /// # Example
@@ -420,7 +423,7 @@ impl Rules {
     }
 
     /// Returns the vertex from which a robot of the usual size serves `stop`: the nearest from which it can drive straight
-    /// there over open floor, or else the nearest within [reach](Self::with_reach).
+    /// there over open floor, or else the nearest within [reach](Self::with_reach) that is not behind a wall.
     pub fn vertex_for(&self, stop: Point) -> Option<u32> {
         let leads_there = |vertex: &u32| {
             self.walls
@@ -431,8 +434,11 @@ impl Rules {
         anchor.or_else(|| self.vertex_within_reach(stop))
     }
 
+    /// A stop on free floor is never served through a wall. One that lies in a wall, as on a shelf, is served from any side.
     pub(super) fn vertex_within_reach(&self, stop: Point) -> Option<u32> {
-        self.roadmap.vertices_near(stop, self.reach).first().copied()
+        let sees = |point: Point| self.walls.has_room([stop, point], SIGHT);
+        let mut near = self.roadmap.vertices_near(stop, self.reach).into_iter();
+        near.find(|vertex| !sees(stop) || sees(self.roadmap.point(*vertex)))
     }
 
     /// Whether a robot of the usual size has room at `point`, on open floor.
@@ -578,6 +584,20 @@ fn bits(point: Point) -> (u64, u64) {
 mod tests {
     use super::*;
     use crate::travel::GridMap;
+
+    #[test]
+    fn no_stop_is_served_through_a_wall() {
+        // The lanes are west of the wall in the fourth column.
+        let roadmap = Roadmap::of_grid(&GridMap::from_fn(2, 1, |_| true).unwrap(), 0.3).unwrap();
+        let walls = Walls::of_grid(&GridMap::from_fn(5, 1, |cell| cell.column != 3).unwrap());
+        let rules = Rules::new(roadmap, 0.1)
+            .unwrap()
+            .with_walls(walls)
+            .with_reach(5.0)
+            .unwrap();
+        let [before, within, behind] = [2.5, 3.5, 4.5].map(|x| rules.vertex_for(Point::new(x, 0.5)));
+        assert_eq!([before, within, behind], [Some(1), Some(1), None]);
+    }
 
     #[test]
     fn a_wider_roadmap_changes_neither_the_agreement_nor_any_room() {
