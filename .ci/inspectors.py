@@ -53,16 +53,11 @@ class Copies:
             time.sleep(0.1)
 
 
-def links() -> int:
-    """The end that has opened a link has a UDP socket for it, and each copy has three more."""
-    return len(Path("/proc/net/udp").read_text(encoding="utf-8").splitlines()) - 1 - 3 * ROBOTS
-
-
 def try_out(copies: Copies) -> None:
     began = time.monotonic()
     for k in range(ROBOTS):
         copies.start(f"old-{k}", *(["--found"] if k == 0 else []))
-    copies.until("all are linked", lambda: links() == ROBOTS * (ROBOTS - 1) // 2)
+    copies.until("all are linked", lambda: copies.said().count(f"linked with {ROBOTS - 1} of") == ROBOTS)
     seconds = time.monotonic() - began
     print(f"{ROBOTS} copies are linked after {seconds:.1f} s", flush=True)
     if seconds > LINKED_WITHIN:

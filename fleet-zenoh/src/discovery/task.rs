@@ -92,6 +92,7 @@ pub(crate) fn open(
             next_search: Time::ZERO,
             pause: retry,
             searches: 0,
+            most_linked: 0,
         };
         let ((signal, is_closed), (end, has_ended)) = (oneshot::channel(), mpsc::channel());
         ZRuntime::Net.spawn(async move {
@@ -137,6 +138,8 @@ struct Task {
     next_search: Time,
     pause: Duration,
     searches: usize,
+    /// The most nodes that this one has been linked with. Only a new record is logged, since links come and go all day.
+    most_linked: usize,
 }
 
 /// Opens a link to `zid` if there is an address for it. Returns whether there is a link now.
@@ -179,6 +182,11 @@ impl Task {
             has_changed |= self
                 .peers
                 .note_link(zid, connect(&self.runtime, zid, None).await, now);
+        }
+        let linked = self.peers.linked().count();
+        if linked > self.most_linked {
+            self.most_linked = linked;
+            tracing::info!("discovery: linked with {linked} of the fleet's other programs");
         }
         if self.discovery.multicast && now >= self.next_look {
             self.next_look = now + SECOND;

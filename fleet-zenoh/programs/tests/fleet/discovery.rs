@@ -180,16 +180,9 @@ fn twenty_robots_with_an_address_that_nobody_reaches_are_linked_within_seconds()
         return;
     };
     let began = Instant::now();
-    // The end that has opened a link has a socket for it, and each program has three more.
-    let links = || {
-        (1..=20)
-            .map(|k| site.network.udp_sockets(Some(k)) as i64 - 3)
-            .sum::<i64>()
-            + site.network.udp_sockets(None) as i64
-            - 3
-    };
+    let is_linked = |k| site.said(&format!("r{k}")).contains("linked with 20 of");
     until("all 21 programs are linked", || {
-        (links() == 21 * 20 / 2).then_some(())
+        (1..=20).all(is_linked).then_some(())
     });
     println!("all are linked after {:.1?}", began.elapsed());
     assert!(began.elapsed() < Duration::from_secs(10));

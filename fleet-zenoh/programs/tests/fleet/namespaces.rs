@@ -170,17 +170,6 @@ impl Network {
         ip(&["-n", &self.machine(k), "address", "flush", "dev", "eth0"]);
     }
 
-    /// The number of UDP sockets on machine `k`, or in the middle.
-    pub(crate) fn udp_sockets(&self, k: Option<usize>) -> usize {
-        let namespace = k.map_or_else(|| self.hub(), |k| self.machine(k));
-        out(&Network::within(&namespace, Path::new("ss"))
-            .arg("-Hua")
-            .output()
-            .unwrap())
-        .lines()
-        .count()
-    }
-
     /// Gives machine `k` the address that ends with `number`, in place of its own.
     pub(crate) fn renumber(&self, k: usize, number: usize) {
         let machine = self.machine(k);
