@@ -30,6 +30,7 @@ impl AsyncBody for Inspector {
 
 #[tokio::main]
 async fn main() -> Result<(), Error> {
+    log_to_stderr();
     let name = std::env::args()
         .nth(1)
         .ok_or("give the robot's name".to_owned())?;
