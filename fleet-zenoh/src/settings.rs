@@ -22,7 +22,7 @@ const SHORTEST_RETRY: Duration = Duration::from_millis(1);
 /// and next after 7 s. So with Zenoh's links, an attempt has long succeeded at this time, or has had no answer.
 const ATTEMPT: Duration = Duration::from_millis(6500);
 /// The time of an attempt if discovery opens all links. It must never run out, for the reason above, and it need not: QUIC ends a
-/// silent handshake after 30 s, and meanwhile the other end connects instead.
+/// silent handshake after 30 s, and meanwhile the other end connects instead, if this node accepts links.
 const ENDLESS_ATTEMPT: Duration = Duration::from_secs(120);
 /// The most programs that one is linked with. Zenoh's own limit is 1,000, and it refuses the next without a word.
 const SESSIONS: usize = 16_384;

@@ -168,6 +168,15 @@ fn two_robots_flood_each_other_with_two_gigabytes() {
 }
 
 #[test]
+fn a_router_with_discovery_closes_while_it_has_a_subscriber() {
+    let mut settings = Port::new().with_discovery(ZenohSettings::default(), &new_fleet());
+    settings.mode = Mode::Router;
+    let session = settings.open().unwrap();
+    let _subscriber = session.declare_subscriber("news").wait().unwrap();
+    assert!(session.close().wait().is_ok());
+}
+
+#[test]
 fn a_listed_quic_address_works_with_and_without_certificates() {
     let mut fleet = Fleet::new("blue");
     let names = [1, 2].map(|k| NodeId::from_u128(k).to_string());

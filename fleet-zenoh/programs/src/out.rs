@@ -2,8 +2,21 @@
 
 use std::fmt::{Arguments, Display};
 use std::io::{self, ErrorKind, Write};
+use std::sync::OnceLock;
 
 use fleet_files::text::printable;
+use zenoh::Wait;
+use zenoh::session::WeakSession;
+
+/// A session with discovery, which must be closed even if the program ends early. Otherwise others may wait for its handshakes.
+pub(crate) static TO_CLOSE: OnceLock<WeakSession> = OnceLock::new();
+
+fn exit(code: i32) -> ! {
+    if let Some(session) = TO_CLOSE.get() {
+        let _ = session.close().wait();
+    }
+    std::process::exit(code)
+}
 
 /// One line for people, with names in the place of ids.
 pub(crate) fn line(text: Arguments<'_>) {
@@ -16,10 +29,10 @@ pub(crate) fn data(text: &impl Display) {
     let printed = writeln!(out, "{}", printable(&text.to_string())).and_then(|()| out.flush());
     match printed {
         Ok(()) => {}
-        Err(error) if error.kind() == ErrorKind::BrokenPipe => std::process::exit(0),
+        Err(error) if error.kind() == ErrorKind::BrokenPipe => exit(0),
         Err(error) => {
             eprintln!("error: the output cannot be written: {error}");
-            std::process::exit(1);
+            exit(1);
         }
     }
 }

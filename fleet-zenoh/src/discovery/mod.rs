@@ -19,7 +19,7 @@ use crate::FleetId;
 /// How a node finds the others of its fleet. Put it into [`ZenohSettings::discovery`](crate::ZenohSettings::discovery).
 ///
 /// Discovery works over IPv4, and links each node with each other one. Close or drop the session before your program exits, so that
-/// no other node waits for a handshake that will never end.
+/// no other node waits for a handshake that will never end. The links are closed in the background, half a second later.
 ///
 /// ```no_run
 /// use fleet_zenoh::{Discovery, ZenohSettings};

@@ -30,8 +30,10 @@ use crate::protocol::Quic;
 const LONGEST_PAUSE: Duration = Duration::from_secs(4);
 /// A node without any link searches at least this often. It is also the time between two looks at the interfaces.
 const SECOND: Duration = Duration::from_secs(1);
-/// The time that QUIC gets to tell the other ends that their links and handshakes have ended.
+/// The time that QUIC gets to tell the other ends that their handshakes have ended.
 const FAREWELL: Duration = Duration::from_millis(20);
+/// The time that a session gets for the rest of its closing, before its links end.
+const LEAVING: Duration = Duration::from_millis(500);
 
 /// Ends discovery when it is dropped, and waits up to a second for that.
 ///
@@ -96,9 +98,12 @@ pub(crate) fn open(
         };
         let ((signal, is_closed), (end, has_ended)) = (oneshot::channel(), mpsc::channel());
         ZRuntime::Net.spawn(async move {
-            task.run(is_closed).await;
+            let runtime = task.run(is_closed).await;
             sleep(FAREWELL).await;
             let _ = end.send(());
+            // A session does not close a runtime that it was given. It still needs the runtime's tables to take back what it has declared.
+            sleep(LEAVING).await;
+            let _ = runtime.close().await;
         });
         // Zenoh has no hook for the end of a session, but it drops the callbacks of all subscribers then.
         let ending = Ending {
@@ -151,7 +156,8 @@ async fn connect(runtime: &Runtime, zid: Zid, locator: Option<Locator>) -> bool 
 }
 
 impl Task {
-    async fn run(mut self, mut is_closed: oneshot::Receiver<()>) {
+    /// Returns the runtime when the session closes, and all attempts to connect have ended.
+    async fn run(mut self, mut is_closed: oneshot::Receiver<()>) -> Runtime {
         let (clock, mut rounds) = (monotonic(), interval(self.retry));
         rounds.set_missed_tick_behavior(MissedTickBehavior::Delay);
         // The extra byte tells a datagram that is too long.
@@ -172,8 +178,7 @@ impl Task {
             }
         }
         self.attempts.shutdown().await;
-        // A session does not close a runtime that it was given.
-        let _ = self.runtime.close().await;
+        self.runtime
     }
 
     async fn begin_round(&mut self, now: Time) {

@@ -65,6 +65,9 @@ impl Asker {
         let within = args.timeout.unwrap_or(ANSWER);
         let holder = link.tls.as_ref().map(|tls| tls.identity().clone());
         let session = open(&link, within)?;
+        if link.discovery.is_some() {
+            let _ = crate::out::TO_CLOSE.set(session.downgrade());
+        }
         let client = Client {
             session,
             fleet: settings.fleet,
