@@ -367,7 +367,7 @@ pub(crate) fn readable(metres: f64) -> f64 {
 
 fn off_roadmap(rules: &Rules) -> String {
     format!(
-        "is farther than traffic.reach from all vertices of the roadmap, and no robot gets there over open floor: move it away from walls or onto a lane, or raise traffic.reach. {} draws the vertices, for robots that need {} m on each side",
+        "is farther than traffic.reach from all vertices of the roadmap that no wall hides, and no robot gets there over open floor: move it away from walls or onto a lane, or raise traffic.reach. {} draws the vertices, for robots that need {} m on each side",
         map_check(rules),
         readable(rules.roadmap().radius())
     )
