@@ -109,12 +109,13 @@ const LAYERS: &[(&str, &[&str])] = &[
     (
         "fleet-zenoh/src",
         &[
-            "arrivals blocklist clock quality tcp_fix tls_fix patches",
+            "arrivals blocklist clock own_address protocol quality tcp_fix tls_fix patches",
             "key runner",
-            "access certs link presence spool",
+            "access certs discovery link presence spool",
             "audit offload ros2 tls transport",
             "settings",
             "site",
+            "prelude",
         ],
     ),
     (

@@ -24,7 +24,8 @@ use super::log::WATCHDOG_ASSUMED;
 use super::map::{self, Follower, OnMap, Planner, RobotMap};
 use super::member::{Member, Network};
 use super::node::{self, Disk};
-use super::{Error, ErrorKind, Fleet, first_witnesses, keys, read_settings, session, traffic};
+use super::settings_file::read_settings;
+use super::{Error, ErrorKind, Fleet, first_witnesses, keys, session, traffic};
 use crate::link::Metered;
 use crate::{FleetId, Runner, Seat, Tls, ZenohSettings, ZenohTransport, monotonic};
 

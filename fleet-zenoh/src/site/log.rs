@@ -6,8 +6,7 @@ use fleet_site::names;
 use fleet_site::protocol::ForeignFolder;
 use tracing::{error, info, warn};
 
-use super::fleet::robot_name;
-use super::{map, traffic};
+use super::{map, robot_name, traffic};
 
 pub(super) const WATCHDOG_ASSUMED: &str = "the body counts as having a watchdog only by default: implement \
     `stops_by_itself`, and return `true` only if it stops when this program dies";

@@ -30,30 +30,31 @@ mod map;
 mod member;
 mod new_task;
 pub mod node;
+mod robot_names;
 mod session;
+mod settings_file;
 mod spawned;
 mod traffic;
 
-use std::env;
 use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 pub use async_body::{AsyncAdapter, AsyncBody, Failure, Job};
 pub use error::{Error, ErrorKind};
-pub use fleet::{Fleet, Message, News, NewsFeed, Request, new_task_id, robot_id, robot_name};
+pub use fleet::{Fleet, Message, News, NewsFeed, Request, new_task_id, robot_id};
 use fleet_core::Body;
 pub use fleet_core::halt::{Halt, Resume};
 use fleet_site::Wrong;
 pub use fleet_site::settings::Settings;
-use fleet_site::settings::{SettingsFile, TlsTable};
 pub use joiner::Joiner;
 pub use map::RobotMap;
 pub use member::Member;
 pub use new_task::NewTask;
+pub use robot_names::robot_name;
+use settings_file::read_settings;
 pub use spawned::Spawned;
 use tracing::level_filters::LevelFilter;
-use tracing::warn;
 use tracing_subscriber::filter::Targets;
 use tracing_subscriber::layer::SubscriberExt;
 
@@ -136,26 +137,6 @@ pub fn join_until(settings: impl AsRef<Path>, mut body: impl Body, stop: &Atomic
         .into());
     }
     Joiner::of(&settings)?.start(|| body, stop)?.run(stop)
-}
-
-/// Reads a robot's settings file, with the overrides of the environment. A `name` replaces `robot.id`.
-fn read_settings(path: &Path, name: Option<&str>) -> Result<Settings, Error> {
-    let mut file = SettingsFile::read(path)?;
-    file.key_file = env::var_os("FLEET_KEY_FILE").map(Into::into).or(file.key_file);
-    file.tls = env::var_os("FLEET_CERTS").map(TlsTable::new).or(file.tls);
-    file.robot.id = name.map(Into::into).or(file.robot.id);
-    if file.robot.id.is_none() {
-        return Err(Wrong::new(
-            "robot.id",
-            "is missing: write the robot's name into the settings file",
-        )
-        .into());
-    }
-    for key in file.keys_of_programs() {
-        warn!("{key}: has no effect here: only the programs of a site use it");
-    }
-    session::take_fleet(&mut file);
-    Ok(Settings::of(file)?)
 }
 
 /// Returns a flag that SIGINT, SIGTERM and SIGHUP set. A second signal ends the process at once, with the code 130.

@@ -5,10 +5,10 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 use fleet_core::halt::{Halt, HaltId};
 use fleet_core::{Event, Node};
 
+use super::Request;
 use super::inbox::Inbox;
 use super::news::{Message, News, NewsFeed};
-use super::{Request, robot_name};
-use crate::site::log;
+use crate::site::{log, robot_name};
 
 #[derive(Clone)]
 pub(in crate::site) struct Board {

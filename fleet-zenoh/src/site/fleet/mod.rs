@@ -81,11 +81,6 @@ pub fn robot_id(name: &str) -> Result<RobotId, Error> {
     Ok(RobotId::from_u128(id))
 }
 
-/// Returns the name of a robot, as the programs show it.
-pub fn robot_name(robot: RobotId) -> String {
-    names::shown(robot.uuid().as_u128())
-}
-
 impl Fleet {
     pub(super) fn new(me: RobotId, node: Handle, board: Board) -> std::io::Result<Self> {
         let repeater = Repeater::start(node)?;

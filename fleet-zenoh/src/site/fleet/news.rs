@@ -7,8 +7,9 @@ use fleet_core::halt::HaltId;
 use fleet_core::{NodeId, TaskId};
 use fleet_site::names;
 
+use super::Request;
 use super::inbox::Inbox;
-use super::{Request, robot_name};
+use crate::site::robot_name;
 
 /// What another node has [sent](super::Fleet::send) to this robot.
 #[derive(Clone, PartialEq, Eq, Debug)]
