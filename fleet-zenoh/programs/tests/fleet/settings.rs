@@ -331,6 +331,7 @@ fn the_deprecated_types_lose_no_setting() {
         "succession: SuccessionTable {",
         "works: false,",
     ];
+    let of_discovery = ["discover: false,", "discovery_port: None,", "seeds: [],"];
     let mut expected = [
         &nesting[..],
         &later,
@@ -339,6 +340,7 @@ fn the_deprecated_types_lose_no_setting() {
         &of_vehicles,
         &of_lists,
         &without_servers,
+        &of_discovery,
     ]
     .concat();
     expected.sort_unstable();

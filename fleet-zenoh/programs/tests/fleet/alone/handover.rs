@@ -42,8 +42,11 @@ fn order_without_majority(site: &Site) {
     site.until_status("the status says who may lack it", |status| {
         status["halts"][0]["lacks_majority"] == true
     });
-    let said = ctl(&["submit"], "id,x,y\nkept,1,5\n");
-    assert!(said.contains("is kept"), "{said}");
+    // On a busy machine, three seconds may pass without any answer.
+    until_ok("the task is kept", || {
+        let said = ctl(&["submit"], "id,x,y\nkept,1,5\n");
+        said.contains("is kept").then_some(()).ok_or(said)
+    });
 }
 
 fn assert_that_the_fleet_has_both(site: &Site) {

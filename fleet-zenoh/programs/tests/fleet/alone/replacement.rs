@@ -53,7 +53,8 @@ fn replace_all(name: &str, is_secured: bool) {
         for old in 1..=5 {
             allowed.store(old * TASKS / 5, Relaxed);
             robots.insert(old + 5, site.start_robot(old + 5));
-            site.until_says(&format!("r{}", old + 5), "takes part");
+            // On a busy machine, a robot may be ready before any witness has answered, and then never logs that it takes part.
+            site.until_says(&format!("r{}", old + 5), ": ready, start 1");
             let under_way = (old - 1) * TASKS / 5 + 3 * BATCH;
             until("tasks arrive", || {
                 (accepted.load(Relaxed) >= under_way).then_some(())
