@@ -47,11 +47,14 @@ pub(crate) enum Command {
         #[arg(long = "phase", value_delimiter = ',', value_name = "PHASES")]
         phases: Vec<String>,
     },
-    /// Show how the fleet is, then what happens
+    /// Show the fleet's status, then each change of a task
     Watch {
         /// End when no task is left to do
         #[arg(long)]
         until_done: bool,
+        /// Also show each change of a robot's position or state, as --json always does
+        #[arg(long)]
+        positions: bool,
     },
     /// Check a map, without a running fleet
     #[command(subcommand)]

@@ -138,7 +138,10 @@ impl From<&Args> for CommandLine {
             verb: match args.verb.clone() {
                 Verb::Submit(inner) => Command::Submit(inner),
                 Verb::List { phases } => Command::List { phases },
-                Verb::Watch { until_done } => Command::Watch { until_done },
+                Verb::Watch { until_done } => Command::Watch {
+                    until_done,
+                    positions: true,
+                },
                 Verb::Map(inner) => Command::Map(inner),
                 Verb::Events(inner) => Command::Events(inner),
                 Verb::Keys(inner) => Command::Keys(inner),

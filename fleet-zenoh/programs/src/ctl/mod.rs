@@ -159,7 +159,10 @@ fn obey(args: &CommandLine) -> Result<(), Failure> {
         Command::Token(token) => token::run(token, common, json),
         Command::Traffic(command) => traffic::run(&asker()?, command, json),
         Command::Vda(command) => vda::run(command, common, json, args.timeout),
-        Command::Watch { until_done } => watch::watch(&asker()?, *until_done, json),
+        Command::Watch {
+            until_done,
+            positions,
+        } => watch::watch(&asker()?, *until_done, *positions, json),
     }
 }
 

@@ -25,8 +25,11 @@ struct FirstLine<'a> {
     status: &'a [Received<Status>],
 }
 
-/// How the fleet is, then what happens, until it is interrupted or there is nothing left to do.
-pub(super) fn watch(asker: &Asker, until_done: bool, json: bool) -> Result<(), Failure> {
+/// Prints the fleet's status and then its news, until it is interrupted or there is nothing left to do.
+///
+/// A driving robot has a new state every second, which would bury the news of tasks. So people get these lines only if
+/// they ask for `positions`.
+pub(super) fn watch(asker: &Asker, until_done: bool, positions: bool, json: bool) -> Result<(), Failure> {
     let stop = stop::when_told(false).map_err(Failure::Input)?;
     let client = asker.client();
     let key = format!("fleet/{}/news/**", client.fleet);
@@ -67,7 +70,9 @@ pub(super) fn watch(asker: &Asker, until_done: bool, json: bool) -> Result<(), F
             .and_then(|sample| serde_json::from_slice::<Received<News>>(&sample.payload().to_bytes()).ok())
         {
             crate::names::json::note(news.json());
-            show::answer(&news, json, |news| print_news(news));
+            if json || positions || news.state.is_none() {
+                show::answer(&news, json, |news| print_news(news));
+            }
         } else if until_done && left == Some(0) {
             return Ok(());
         }

@@ -151,6 +151,32 @@ fn who_watches_hears_of_tasks_and_robots() {
 }
 
 #[test]
+fn watch_shows_positions_only_on_request() {
+    let fleet = Fleet::new("watch-positions", 1);
+    let read = |name: &str| fs::read_to_string(fleet.folder.join(name)).unwrap();
+    let shows = |name: &str, part: &str| until(part, || read(name).contains(part).then_some(()));
+    let watch = |name: &str, flags: &[&str]| {
+        let log = fs::File::create(fleet.folder.join(name)).unwrap();
+        let mut command = fleet.command("fleetctl");
+        let process = command.arg("watch").args(flags).stdout(log).spawn().unwrap();
+        let process = crate::processes::Process(process);
+        shows(name, "robot-1");
+        process
+    };
+    let _watchers = [watch("plain", &[]), watch("all", &["--positions"])];
+    let visit = |id: &str, x: u32| {
+        let submitted = fleet.ctl_with(&["submit"], &format!("id,x,y\n{id},{x},2\n"));
+        assert!(submitted.status.success(), "{}", err(&submitted));
+        shows("plain", &format!("{id} robot-1 done"));
+    };
+    visit("first", 7);
+    shows("all", " x 7.00 m y 2.00 m");
+    // The plain watcher has got that position too by the time a later task is done.
+    visit("second", 9);
+    assert!(!read("plain").contains(" m y "), "{}", read("plain"));
+}
+
+#[test]
 fn robots_leave_service_and_come_back() {
     let fleet = Fleet::new("service", 2);
     let output = fleet.ctl(&["drain", "robot-1", "--wait"]);

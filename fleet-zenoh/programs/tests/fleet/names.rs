@@ -166,7 +166,7 @@ fn stop(process: Process) {
 fn no_output_of_a_session_with_long_names_has_a_uuid() {
     let site = Site::new("names-session", "");
     let (orchestrator, robot) = (site.orchestrator(), site.robot());
-    let watch = site.spawn("fleetctl", "--config orchestrator.toml watch");
+    let watch = site.spawn("fleetctl", "--config orchestrator.toml watch --positions");
     site.until_logged("fleetctl.log", ROBOT);
     let tasks =
         format!("id,site,to_site,after,robot\n{FIRST},dock,pack,,\n{SECOND},dock,,{FIRST},{ABSENT}\n");
