@@ -162,8 +162,9 @@ pub(crate) enum Command {
     Pause(Pause),
     /// Let paused tasks, and paused or halted robots, go on
     ///
-    /// --halt ends one halt, and leaves the others. --robot and --all end all halts of their robots that are not locked,
-    /// also those of other people. Such a robot whose drive is blocked, or whose work has failed, tries again at once.
+    /// A name that no task has may be that of a robot, and then counts as --robot. --halt ends one halt, and leaves the
+    /// others. --robot and --all end all halts of their robots that are not locked, also those of other people. Such a
+    /// robot whose drive is blocked, or whose work has failed, tries again at once.
     Resume(ResumeArgs),
     /// Let robots stand still at once. This is no emergency stop
     ///

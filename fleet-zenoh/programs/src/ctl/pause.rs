@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use fleet_site::protocol::{self, HaltRecord, Paused, Question, Received, Reopen};
+use fleet_site::protocol::{self, Explain, HaltRecord, Paused, Question, Received, Reopen};
 
 use super::args::{Group, HaltArgs, Pause, ResumeArgs};
 use super::asker::Asker;
@@ -43,7 +43,8 @@ pub(super) fn pause(asker: &Asker, pause: &Pause, json: bool) -> Result<(), Fail
 
 /// Lets tasks and robots go on, and ends halts.
 pub(super) fn resume(asker: &Asker, resume: &ResumeArgs, json: bool) -> Result<(), Failure> {
-    let mut question = tasks_and_robots(&resume.whom);
+    let whom = with_robots_among_tasks(asker, &resume.whom)?;
+    let mut question = tasks_and_robots(&whom);
     (question.halts, question.resumes) = (resume.halts.clone(), true);
     let answers = asker.all(&question).map_err(|failure| match failure {
         // Without robots the order is refused, and that does not tell of a lock.
@@ -64,9 +65,7 @@ pub(super) fn resume(asker: &Asker, resume: &ResumeArgs, json: bool) -> Result<(
     let mut answer = merged(&answers);
     // The other robots are only those of a named halt. Nobody has asked that they move.
     let named = Vec::from_iter(
-        resume
-            .whom
-            .robots
+        whom.robots
             .iter()
             .filter_map(|name| names::id(name).ok())
             .map(names::name),
@@ -95,6 +94,26 @@ pub(super) fn resume(asker: &Asker, resume: &ResumeArgs, json: bool) -> Result<(
         (Err(held), Err(other)) => Err(Failure::Refused(format!("{held}\n{other}"))),
         (held, other) => held.and(other),
     }
+}
+
+/// Takes a name for a robot's if no task has it, so that `resume amr-1` undoes `halt amr-1`.
+fn with_robots_among_tasks(asker: &Asker, whom: &Pause) -> Result<Pause, Failure> {
+    let mut whom = whom.clone();
+    if whom.tasks.is_empty() {
+        return Ok(whom);
+    }
+    let status = asker.ask(&GET_HALTS)?;
+    let is_robot = |name: &String| {
+        let name = names::id(name).map(names::name);
+        name.is_ok_and(|name| status.robot(&name).is_some())
+    };
+    // A resumed robot may move, so any other failure leaves the name with the tasks.
+    let is_no_task = |name: &String| matches!(asker.ask(&Explain::new(name)), Err(Failure::Refused(why)) if why.contains("there is no task"));
+    let robots = whom
+        .tasks
+        .extract_if(.., |name| is_robot(name) && is_no_task(name));
+    whom.robots.extend(robots);
+    Ok(whom)
 }
 
 /// Lets robots stand still.

@@ -94,6 +94,22 @@ fn a_halt_of_the_site_covers_a_late_robot_and_ends_alone() {
 }
 
 #[test]
+fn resume_takes_the_name_of_a_robot_unless_a_task_has_it() {
+    let fleet = Fleet::new("resume-by-name", 2);
+    let namesake = fleet.ctl_with(&["submit"], "id,x,y,needs\nrobot-2,1,1,wings\n");
+    assert!(namesake.status.success(), "{}", err(&namesake));
+    ctl(&fleet, "halt robot-1 robot-2", 0);
+    ctl(&fleet, "pause robot-2", 0);
+    let (said, _) = ctl(&fleet, "resume robot-1 robot-2", 0);
+    assert_eq!(said, "robot-2 goes on\nrobot-1 may move again\n");
+    assert_eq!(fleet.status()["robots"][1]["halt"], "halted");
+
+    ctl(&fleet, "halt robot-1 --lock", 0);
+    has(&ctl(&fleet, "resume robot-1", 1).1, "robot-1 stays halted");
+    has(&ctl(&fleet, "resume robot-9", 1).1, "there is no task robot-9");
+}
+
+#[test]
 fn a_resume_of_robots_says_whose_halts_it_has_ended() {
     let fleet = Fleet::new("halt-sweeps", 2);
     has(&ctl(&fleet, "halt robot-1 --as anna", 0).1, "resume --halt halt-");

@@ -425,7 +425,7 @@ fn a_mistaken_order_is_answered_with_names_and_what_to_do() {
             "there is no task WMS-2026-12-26-999999",
         ),
         ("drain humanoid-line-z-99", "humanoid-line-z-99"),
-        ("resume robot-1", "fleetctl resume --robot robot-1"),
+        ("resume robot-1", "robot-1 may move again"),
         ("pause robot-1", "fleetctl pause --robot robot-1"),
         (
             "settings set robot.r-1.charge_below=0.4 --why test",
