@@ -219,6 +219,8 @@ fn files_that_are_not_there_or_not_files() {
     fs::write(folder.join("notes.txt"), "hello\n").expect("the scratch folder");
     for (name, says) in [
         ("none.toml", "no such file"),
+        ("warehouse", "write --scenario warehouse"),
+        ("lifts", "write --scenario lifts"),
         ("folder", "is a directory"),
         ("notes.txt", "none of the files that can be read"),
         ("two.agents", "open the .json file"),

@@ -27,6 +27,11 @@ impl Choice {
             .map(|name| Bundled::from_str(&name, false).map_or(Choice::Lifts, Choice::Flat))
     }
 
+    /// Returns whether `--scenario` takes this name.
+    pub(super) fn exists(name: &str) -> bool {
+        name == "lifts" || Bundled::from_str(name, false).is_ok()
+    }
+
     pub(super) fn operations(self, scenario: &Scenario, site: Option<&Site>) -> Operations {
         let (name, text) = match self {
             Choice::Flat(bundled) => bundled.file(),

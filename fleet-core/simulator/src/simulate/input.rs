@@ -59,6 +59,11 @@ impl Input {
     fn read_files(args: &Args, options: &Options) -> Result<(Self, Operations), Failure> {
         let additions = args.additions();
         let file = args.file.as_deref();
+        let missing = file.filter(|path| !path.exists()).and_then(|path| path.to_str());
+        if let Some(name) = missing.filter(|name| Choice::exists(name)) {
+            let hint = format!("to run the bundled scenario, write --scenario {name}");
+            return Err(format!("{name}: there is no such file: {hint}").into());
+        }
         if let Some(path) = file.filter(|path| site::is_settings(path, &additions, options)) {
             let read = site::read(path, &additions, options)?;
             return Ok((Input::new(read.scenario, read.site, read.corner), read.operations));

@@ -179,7 +179,7 @@ fn cancel(asker: &Asker, tasks: &[String], json: bool) -> Result<(), Failure> {
     let answer = asker.ask(&Cancel::new(tasks.to_vec()))?;
     show::answer(&answer, json, |answer| {
         for (tasks, text) in [
-            (&answer.cancelled, "is called off"),
+            (&answer.cancelled, "is cancelled"),
             (&answer.done, "was done before"),
             (&answer.failed, "had failed before"),
         ] {

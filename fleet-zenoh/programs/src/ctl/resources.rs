@@ -74,6 +74,13 @@ pub(super) fn run(asker: &Asker, resources: &Resources, json: bool) -> Result<()
             plain(&answer.epoch)
         ),
     })
+    .map_err(|failure| match failure {
+        // The orchestrator names the field of the request, but the user has typed a flag.
+        Failure::Refused(why) if why.starts_with("robot: ") => {
+            Failure::Refused(why.replacen("robot", "--for", 1))
+        }
+        failure => failure,
+    })
 }
 
 fn list(resources: &[ResourceUse]) {

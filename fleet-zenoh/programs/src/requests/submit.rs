@@ -104,7 +104,7 @@ pub(super) fn cancelled(tasks: &[(TaskId, TaskOutcome)], refused: Vec<RefusedTas
 fn ended(phase: &Phase) -> String {
     match phase {
         Phase::Failed(reason) => format!("this task has failed ({reason})"),
-        _ => "this task was called off".to_owned(),
+        _ => "this task was cancelled".to_owned(),
     }
 }
 

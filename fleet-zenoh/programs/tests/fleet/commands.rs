@@ -55,7 +55,7 @@ fn people_submit_list_watch_explain_and_cancel() {
     );
     assert!(out(&output).contains("1 of 2 tasks accepted"), "{}", out(&output));
 
-    // Something that cannot begin yet is called off; what is done stays done.
+    // Something that cannot begin yet is cancelled; what is done stays done.
     assert!(
         fleet
             .ctl_with(

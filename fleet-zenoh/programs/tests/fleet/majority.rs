@@ -207,7 +207,7 @@ fn a_task_may_come_after_one_that_was_submitted_earlier() {
     assert!(fleet.ctl(&["cancel", "shelf-7"]).status.success());
     let output = fleet.ctl_with(&["submit"], example);
     assert!(
-        output.status.code() == Some(1) && err(&output).contains("shelf-7: id: this task was called off"),
+        output.status.code() == Some(1) && err(&output).contains("shelf-7: id: this task was cancelled"),
         "{}",
         err(&output)
     );

@@ -395,7 +395,7 @@ fn the_task_of_a_round_has_the_names_of_both() {
     has(&site.view(&json!({ "tasks": { "text": "patrol" } })), &[name]);
     has(
         &site.ctl(&format!("cancel {name}"), ""),
-        &[&format!("{name} is called off")],
+        &[&format!("{name} is cancelled")],
     );
     is_plain(&list);
 }

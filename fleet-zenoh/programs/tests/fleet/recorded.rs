@@ -89,7 +89,7 @@ fn a_fleet_goes_on_with_what_it_had_written() {
     // The same tasks again are the same tasks, so each field is read as it was.
     for file in ["tasks.csv", "tasks.json"] {
         let output = fleet.ctl(&["submit", &recorded(file).display().to_string()]);
-        // One of them was called off, which people are told.
+        // One of them was cancelled, which people are told.
         let refused = err(&output).contains("error: 1 refused\ncalled-off: id: ");
         assert!(
             output.status.success() || refused,

@@ -47,6 +47,9 @@ fn robots_wait_outside_a_bay_for_a_forklift_and_then_take_turns() {
     }
     let unknown = fleet.ctl(&["resources", "hold", "bey", "--for", "forklift"]);
     assert!(err(&unknown).contains("resource: names bey"), "{}", err(&unknown));
+    let capital = fleet.ctl(&["resources", "hold", "bay", "--for", "Forklift"]);
+    assert_eq!(capital.status.code(), Some(1));
+    assert!(err(&capital).contains("error: --for: "), "{}", err(&capital));
 
     fleet.json(&["resources", "release", "bay", "--for", "forklift"]);
     until("both are done", || {
