@@ -26,6 +26,8 @@ const STOP: [&str; 8] = [
 const LISTS: [&str; 3] = ["needs", "after", "team"];
 /// What is taken up at the first stop, and put down at the second.
 const LOAD: &str = "load";
+/// Columns with a date and a time.
+const MOMENTS: [&str; 3] = ["release", "due", "deadline"];
 
 /// A file with a table.
 #[derive(Clone, Copy)]
@@ -63,6 +65,7 @@ pub(super) fn read(
     let mut table = reading.table;
     translate(&mut table, &words);
     drop_unit_of_loads(&mut table);
+    settle_dates(&mut table);
     let id = table
         .columns
         .iter()
@@ -136,6 +139,63 @@ fn drop_unit_of_loads(table: &mut Table) {
     }
     let remark = |unit| format!("loads are in '{unit:.64}': the robots' capacities must be too");
     table.remarks.extend(first.map(remark));
+}
+
+/// Rewrites ambiguous dates such as `02/04/2030`, if others such as `14/03/2030` show whether the day comes first.
+///
+/// A table that shows both orders, or neither, stays as it is, so its ambiguous dates are refused.
+fn settle_dates(table: &mut Table) {
+    let columns = table.columns.iter().filter(|(_, name)| MOMENTS.contains(name));
+    let columns: Vec<usize> = columns.map(|(k, _)| *k).collect();
+    let shows = |order: fn(u8, u8) -> bool| {
+        let rows = table.rows.iter().flatten();
+        rows.flat_map(|row| columns.iter().filter_map(|k| split_date(&row.cells[*k])))
+            .any(|(first, second, ..)| order(first, second))
+    };
+    let is_day_first = shows(|day, month| day > 12 && month <= 12);
+    if is_day_first == shows(|month, day| day > 12 && month <= 12) {
+        return;
+    }
+    let mut example = None;
+    for row in table.rows.iter_mut().flatten() {
+        for k in &columns {
+            let cell = &mut row.cells[*k];
+            if let Some((first @ ..=12, second @ ..=12, year, time)) = split_date(cell) {
+                let (day, month) = if is_day_first {
+                    (first, second)
+                } else {
+                    (second, first)
+                };
+                let settled = format!("{year}-{month:02}-{day:02}{time}");
+                let written = std::mem::replace(cell, settled);
+                example.get_or_insert(written);
+            }
+        }
+    }
+    let first = if is_day_first { "day" } else { "month" };
+    let remark = |date| {
+        format!(
+            "dates such as '{date:.64}' were read with the {first} first, as other dates in the table have it"
+        )
+    };
+    table.remarks.extend(example.map(remark));
+}
+
+/// Splits `14/03/2030 08:00` into its first two numbers, its year, and the rest. A year of two digits could be a day too,
+/// so it does not count.
+fn split_date(cell: &str) -> Option<(u8, u8, &str, &str)> {
+    let mut parts = cell.splitn(3, ['/', '-']);
+    let mut number = || {
+        parts
+            .next()?
+            .parse()
+            .ok()
+            .filter(|number| (1..=31).contains(number))
+    };
+    let (first, second) = (number()?, number()?);
+    let rest = parts.next()?;
+    let (year, time) = rest.split_at(rest.bytes().take_while(u8::is_ascii_digit).count());
+    (year.len() == 4).then_some((first, second, year, time))
 }
 
 impl From<BadRow> for BadLine {

@@ -213,6 +213,33 @@ fn what_can_mean_one_thing_is_read_and_else_both_meanings_are_named() {
 }
 
 #[test]
+fn the_other_dates_of_a_table_show_whether_the_day_comes_first() {
+    let table = |dates: &[&str]| {
+        let rows = dates
+            .iter()
+            .enumerate()
+            .map(|(k, date)| format!("t{k},1,2,{date}\n"));
+        format!("id,x,y,due\n{}", String::from_iter(rows)).into_bytes()
+    };
+    let due = json!([2.0, 14.0].map(|day| MAY + (day - 1.0) * 86_400.0 + 14.0 * 3600.0));
+    for (dates, remark) in [
+        (["02/05/2030 14:00", "14/05/2030 14:00"], "the day first"),
+        (["02-05-2030 14:00", "14-05-2030 14:00"], "the day first"),
+        (["5/2/2030 2:00 PM", "5/14/2030 2:00 PM"], "the month first"),
+    ] {
+        reads(&table(&dates), "/due", due.clone(), &[remark]);
+    }
+    // These dates contradict each other, or show no order.
+    for others in [
+        ["14/05/2030 14:00", "05/14/2030 14:00"],
+        ["03/05/2030 14:00", "2030-05-14 14:00"],
+    ] {
+        let dates = ["02/05/2030 14:00", others[0], others[1]];
+        refuses(&table(&dates), "2030-02-05 or 2030-05-02");
+    }
+}
+
+#[test]
 fn a_formula_counts_only_with_its_result() {
     let formula = |cell, calculation| workbook(&[("name='tasks'", &with("service", cell))], calculation);
     let (lacks, on_load) = ("the cell D2 has a formula without a result", "fullCalcOnLoad='1'");
