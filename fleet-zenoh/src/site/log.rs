@@ -1,7 +1,7 @@
 //! What a robot logs of its node's events.
 
 use fleet_core::output::Outside;
-use fleet_core::{Event, NodeId};
+use fleet_core::{Event, NodeId, TaskId};
 use fleet_site::names;
 use fleet_site::protocol::ForeignFolder;
 use tracing::{error, info, warn};
@@ -38,6 +38,20 @@ pub fn kept_out(name: &str, why: &Outside) -> String {
     };
     let why = names::readable(&why.to_string());
     format!("{name} is kept out of the fleet: {why}{commands}")
+}
+
+/// Says what becomes of the tasks of a robot that was told to stop.
+pub fn draining(name: &str, given_back: usize, current: Option<TaskId>) -> String {
+    let waiting = match given_back {
+        0 => String::new(),
+        1 => " returns 1 task to the fleet, and".to_owned(),
+        count => format!(" returns {count} tasks to the fleet, and"),
+    };
+    let current = match current {
+        Some(task) => format!("finishes {}", names::readable(&names::task(task))),
+        None => "has no task to finish".to_owned(),
+    };
+    format!("{name} drains before it stops: it{waiting} {current}")
 }
 
 /// The names of `nodes`, for people.

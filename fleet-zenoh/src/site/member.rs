@@ -9,7 +9,6 @@ use std::time::Duration;
 
 use fleet_core::drive::{Executor, NodeAccess, Standstill};
 use fleet_core::{Body, Event, Report, RobotId, TaskId, Time, Turn};
-use fleet_site::names;
 use tracing::{error, info, warn};
 use zenoh::Session;
 
@@ -176,11 +175,7 @@ impl<B: Body> Member<B> {
             if stop.load(Ordering::Relaxed)
                 && let Some(given) = self.drain()
             {
-                let current = self.task().map_or("nothing".to_owned(), names::task);
-                info!(
-                    "{name}: drains: gives back {given}, finishes {}",
-                    names::readable(&current)
-                );
+                info!("{}", log::draining(&name, given, self.task()));
             }
         }
         self.end().inspect(|()| info!("{name}: drained and stopped"))

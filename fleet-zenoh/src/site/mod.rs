@@ -77,7 +77,7 @@ pub mod shared {
         pub use crate::site::map::{Planner, announce, hash, is_about_map, serve};
     }
     pub mod news {
-        pub use crate::site::log::{about_witnesses, kept_out};
+        pub use crate::site::log::{about_witnesses, draining, kept_out};
     }
     pub mod session {
         pub use crate::site::given_names::GivenNames;

@@ -138,9 +138,13 @@ impl Reporter {
             }
             self.unchanged = 0;
             self.state.counters.health_changed(name, level);
+            let why = match check.message.is_empty() {
+                true => String::new(),
+                false => format!(": {:?}", check.message),
+            };
             match level {
-                Level::Error => warn!("health: {name} is {level}: {:?}", check.message),
-                _ => info!("health: {name} is {level}: {:?}", check.message),
+                Level::Error => warn!("health: {name} is {level}{why}"),
+                _ => info!("health: {name} is {level}{why}"),
             }
         }
     }

@@ -15,6 +15,7 @@ use fleet_core::resource::{Change, Purpose};
 use fleet_core::{Event, Load, NodeId, RobotId, TaskId, Turn};
 use fleet_zenoh::Handle;
 use fleet_zenoh::site::Joiner;
+use fleet_zenoh::site::shared::news::draining;
 use tracing::warn;
 
 use crate::body::{Adapter, Body, MapCheck, PoseLog, Ros2, Socket, Verdicts};
@@ -221,10 +222,7 @@ fn take_part<B: Body>(
             }
         }
         if is_stopping && let Some(given) = robot.drain() {
-            let at_it = robot.task().map_or("nothing".to_owned(), names::task);
-            say::milestone(format_args!(
-                "{name}: drains: gives back {given}, finishes {at_it}"
-            ));
+            say::milestone(format_args!("{}", draining(&name, given, robot.task())));
         }
     }
     robot.shut_down();

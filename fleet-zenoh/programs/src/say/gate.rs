@@ -27,10 +27,10 @@ pub(super) fn about_gate(me: &str, event: &Event, node: &Node) -> Option<Line> {
         }
         Event::KeptOut(outside) => line(Level::ERROR, "times that it was kept out", kept_out(me, outside)),
         Event::Adopted { from, differences } => {
+            let changes = changes(differences)?;
             let text = format!(
-                "{me} takes the settings of its fleet from {}: {}",
-                names::node(*from),
-                changes(differences)
+                "{me} takes the settings of its fleet from {}: {changes}",
+                names::node(*from)
             );
             line(Level::INFO, "settings that it took over", text)
         }
@@ -99,13 +99,16 @@ fn compare(differences: &[Difference], here: &str, there: &str) -> String {
     differences.iter().map(one).collect::<Vec<_>>().join("; ")
 }
 
-/// What was taken over in the place of what.
-fn changes(differences: &[Difference]) -> String {
+/// Lists the settings that a robot has replaced with the fleet's. Returns `None` if none is worth a line.
+fn changes(differences: &[Difference]) -> Option<String> {
+    // Only orchestrators place resources and find chargers on the map, so these differ even if all read the same file.
+    let is_expected = |it: &Difference| it.key == "resources" || (it.key == "chargers" && it.here == "[]");
     let one = |difference: &Difference| {
         let values = [&difference.there, &difference.here].map(|value| names::readable(value));
         format!("{} is {}, not {}", setting(&difference.key), values[0], values[1])
     };
-    differences.iter().map(one).collect::<Vec<_>>().join("; ")
+    let changes = Vec::from_iter(differences.iter().filter(|it| !is_expected(it)).map(one));
+    (!changes.is_empty()).then(|| changes.join("; "))
 }
 
 /// The name of a field of the core's settings in a settings file, if it has one there.

@@ -41,10 +41,11 @@ fn a_robot_that_is_told_to_stop_finishes_what_it_is_at_and_gives_back_the_rest()
     let (code, said) = robot.end();
     assert_eq!(code, Some(0), "{said}");
     assert!(
-        said.contains("robot-1: drains: gives back ") && said.contains("robot-1: drained and stopped"),
+        said.contains("robot-1 drains before it stops: it returns ")
+            && said.contains("robot-1: drained and stopped"),
         "{said}"
     );
-    assert!(!said.contains("gives back 0"), "{said}");
+    assert!(!said.contains("returns 0"), "{said}");
     let text = fs::read_to_string(&log).unwrap();
     assert!(
         text.contains(r#""what":"end""#) && !text.contains(r#""what":"stop""#),

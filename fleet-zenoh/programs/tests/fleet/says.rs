@@ -111,6 +111,32 @@ fn a_robot_says_whom_it_hears_and_whom_not() {
 }
 
 #[test]
+fn a_robot_that_shares_the_settings_file_reports_no_difference() {
+    let door = "resources = [{ name = 'door', kind = 'door', regions = [[10, -2, 14, 2]] }]\n";
+    let mut fleet = Fleet::with("same-file", 1, door);
+    let said = said(fleet.robots.remove(0));
+    has(
+        &said,
+        &["robot-1 drains before it stops: it has no task to finish"],
+    );
+    assert!(!said.contains("takes the settings"), "{said}");
+}
+
+#[test]
+fn a_check_without_a_message_is_logged_without_quotes() {
+    let reading = folder("bare-reading").join("belt");
+    fs::write(&reading, "WARN").unwrap();
+    let mut fleet = Fleet::with(
+        "bare-check",
+        0,
+        &format!("health.checks.belt.file = {reading:?}\n"),
+    );
+    crate::health::reported(&fleet, "orchestrator-1", "belt", "WARN");
+    let said = said(fleet.orchestrator.take().unwrap());
+    assert!(said.contains(" health: belt is WARN\n"), "{said}");
+}
+
+#[test]
 fn json_has_one_object_a_line() {
     let mut command = program("robot");
     command.args(["--id", "robot-1", "--log-format", "json"]);
