@@ -275,6 +275,39 @@ impl Client {
 }
 
 impl Client {
+    /// Asks the orchestrators of all fleets in reach for their names. If only other fleets answer, the name of this one
+    /// is probably wrong, and the result says so.
+    pub(crate) fn wrong_fleet(&self, within: Duration) -> Option<String> {
+        let verb = protocol::Verb::Status.name();
+        let replies = self
+            .session
+            .get(format!("fleet/*/ask/{verb}/{}", self.caller))
+            .payload(to_json(&GetStatus::default()).to_string())
+            .target(QueryTarget::All)
+            .consolidation(ConsolidationMode::None)
+            .timeout(within)
+            .wait()
+            .ok()?;
+        let (mut fleets, end) = (BTreeSet::new(), Instant::now() + within);
+        while let Ok(Some(reply)) = replies.recv_deadline(end) {
+            let Ok(sample) = reply.result() else { continue };
+            let status = serde_json::from_slice::<protocol::Status>(&sample.payload().to_bytes()).ok();
+            fleets.extend(
+                status
+                    .map(|status| status.fleet)
+                    .filter(|fleet| !fleet.is_empty()),
+            );
+        }
+        let (fleet, seconds) = (self.fleet.to_string(), self.within.as_secs_f64());
+        (!fleets.is_empty() && !fleets.contains(&fleet)).then(|| {
+            format!(
+                "wrong fleet: no orchestrator of the fleet '{fleet}' answered within {seconds} s, but there are some of: {}. \
+                 Name the fleet with --fleet, FLEET_ID, or in the settings file",
+                Vec::from_iter(fleets).join(", ")
+            )
+        })
+    }
+
     /// Asks all orchestrators. Returns the first answer that [is best](Question::is_best), or else any that is no refusal.
     ///
     /// # Errors

@@ -15,7 +15,7 @@ pub(super) const WATCHDOG_ASSUMED: &str = "the body counts as having a watchdog 
 pub(super) fn event(name: &str, event: &Event) {
     match event {
         Event::Joined { heard, .. } if heard.is_empty() => warn!(
-            "{name}: no orchestrator has answered yet: check link.connect, and that their access.json lists this robot"
+            "{name}: no orchestrator has answered yet: check the name of the fleet and link.connect, and that their access.json lists this robot"
         ),
         Event::Joined { boot, .. } => info!("{name} takes part in the fleet, start {boot}"),
         Event::KeptOut(why) if !map::is_about_map(event) => error!("{}", kept_out(name, why)),

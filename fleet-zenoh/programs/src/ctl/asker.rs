@@ -1,16 +1,14 @@
 //! Asking within the time that a command may take, and why nobody answers.
 
-use std::collections::BTreeSet;
 use std::sync::mpsc;
 use std::thread;
 use std::time::{Duration, Instant};
 
-use fleet_site::protocol::{GetStatus, List, Question, Received, Status, TaskPage, TaskState, Verb, to_json};
+use fleet_site::protocol::{GetStatus, List, Question, Received, Status, TaskPage, TaskState, Verb};
 use fleet_zenoh::certs::{Identity, Role};
 use fleet_zenoh::site::shared::session::wrong_certificate;
 use fleet_zenoh::{SettingsError, Tls, ZenohSettings};
-use zenoh::query::{ConsolidationMode, QueryTarget};
-use zenoh::{Session, Wait};
+use zenoh::Session;
 
 use super::{CommandLine, Failure};
 use crate::ask::{self, AskError, Client};
@@ -202,15 +200,8 @@ impl Asker {
         if !links::is_linked(&self.client.session) {
             return no_link(&self.link, within / 2, self.client.within);
         }
-        let fleets = self.other_fleets(within);
-        let (fleet, seconds) = (&self.client.fleet, self.client.within.as_secs_f64());
-        if !fleets.is_empty() {
-            let fleets: Vec<String> = fleets.into_iter().collect();
-            return format!(
-                "wrong fleet: no orchestrator of the fleet '{fleet}' answered within {seconds} s, but there are some of: {}. \
-                 Name the fleet with --fleet, FLEET_ID, or in the settings file",
-                fleets.join(", ")
-            );
+        if let Some(why) = self.client.wrong_fleet(within) {
+            return why;
         }
         let mut text = AskError::Silence(self.client.within).to_string();
         if let Some(holder) = &self.holder {
@@ -219,35 +210,6 @@ impl Asker {
             );
         }
         text
-    }
-
-    /// Other fleets whose orchestrators can be reached.
-    fn other_fleets(&self, within: Duration) -> BTreeSet<String> {
-        let client = &self.client;
-        let replies = client
-            .session
-            .get(format!("fleet/*/ask/{}/{}", Verb::Status.name(), client.caller))
-            .payload(to_json(&GetStatus::default()).to_string())
-            .target(QueryTarget::All)
-            .consolidation(ConsolidationMode::None)
-            .timeout(within)
-            .wait();
-        let Ok(replies) = replies else {
-            return BTreeSet::new();
-        };
-        let mut fleets = BTreeSet::new();
-        let end = Instant::now() + within;
-        while let Ok(Some(reply)) = replies.recv_deadline(end) {
-            let Ok(sample) = reply.result() else { continue };
-            let status: Option<Status> = serde_json::from_slice(&sample.payload().to_bytes()).ok();
-            fleets.extend(
-                status
-                    .map(|status| status.fleet)
-                    .filter(|fleet| !fleet.is_empty()),
-            );
-        }
-        fleets.remove(&client.fleet.to_string());
-        fleets
     }
 }
 

@@ -1,5 +1,6 @@
 //! The program `robot`: what [`fleet_zenoh::site`] does, and health, metrics, logs, ROS 2 topics and updates.
 
+mod fleet_check;
 mod load_check;
 mod membership;
 mod notices;
@@ -32,6 +33,7 @@ use crate::setup::Settings;
 use crate::traces::Tracer;
 use crate::update::{self, Installer};
 use crate::{names, say};
+use fleet_check::FleetCheck;
 use notices::Notices;
 use uplink::Uplink;
 
@@ -119,6 +121,7 @@ fn take_part<B: Body>(
         return Err("robot.log: is missing, and reports are of it: give --log, or ROBOT_LOG".into());
     }
     let joiner = Joiner::new(settings, &map.0)?;
+    let has_certificate = joiner.tls().is_some();
     let mut log = Log::open(settings.robot.log.as_deref(), id)?.traced_by(tracer.clone());
     let poses = settings
         .robot
@@ -181,6 +184,9 @@ fn take_part<B: Body>(
     // The node also starts without an answer. Without an address, none will ever come.
     let link = &settings.link;
     let is_alone = !link.reaches_out() && link.listen.is_empty() && !settings.config.is_witness(id.node());
+    // A certificate names its fleet, and allows no questions to others.
+    let _fleet_check =
+        (!has_certificate).then(|| FleetCheck::start(&session, &settings.fleet, &name, node.clone()));
     let (mut notices, mut is_ready) = (Notices::new(noticed, log, monitoring.counters()), false);
     let mut standing = membership::Watch::default();
     let mut load = load_check::LoadCheck::default();

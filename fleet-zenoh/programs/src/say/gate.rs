@@ -13,7 +13,7 @@ pub(super) fn about_gate(me: &str, event: &Event, node: &Node) -> Option<Line> {
     match event {
         Event::Joined { boot, heard } if heard.is_empty() && node.unanswered().next().is_some() => {
             let text = format!(
-                "{me} is up, start {boot}, and no orchestrator has answered yet: check link.connect, and with certificates that their access.json lists {me}"
+                "{me} is up, start {boot}, and no orchestrator has answered yet: check the name of the fleet and link.connect, and with certificates that their access.json lists {me}"
             );
             line(Level::WARN, "times that it joined", text)
         }

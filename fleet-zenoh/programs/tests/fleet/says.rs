@@ -137,6 +137,20 @@ fn a_check_without_a_message_is_logged_without_quotes() {
 }
 
 #[test]
+fn a_robot_without_the_name_of_its_fleet_says_which_there_is() {
+    let fleet = Fleet::new("store", 0);
+    let file = fleet.folder.join("amr-10.err");
+    let mut command = program("robot");
+    command.args(["--id", "amr-10", "--connect", &fleet.endpoint]);
+    command.arg("--data").arg(fleet.folder.join("amr-10"));
+    let _robot = Process(command.stderr(File::create(&file).unwrap()).spawn().unwrap());
+    let said = until("it names the mistake", || {
+        Some(fs::read_to_string(&file).unwrap()).filter(|said| said.contains("Name the fleet with --fleet"))
+    });
+    has(&said, &[" ERROR wrong fleet: ", "there are some of: store."]);
+}
+
+#[test]
 fn json_has_one_object_a_line() {
     let mut command = program("robot");
     command.args(["--id", "robot-1", "--log-format", "json"]);
