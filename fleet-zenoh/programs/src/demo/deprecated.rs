@@ -67,6 +67,7 @@ impl From<&Args> for DemoFlags {
             limit: args.limit,
             keep: args.keep.clone(),
             json: args.json,
+            details: true,
             stay: args.stay,
             vehicles: 0,
             tls: args.tls,

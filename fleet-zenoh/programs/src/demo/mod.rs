@@ -79,6 +79,9 @@ struct DemoFlags {
     /// Print the result as JSON
     #[arg(long)]
     json: bool,
+    /// Also print a table of times and processor use
+    #[arg(long)]
+    details: bool,
     /// Keep the robots at work with deliveries on a map, until the demo is interrupted
     #[arg(long)]
     stay: bool,
@@ -235,8 +238,15 @@ fn within(args: &DemoFlags, floor: Floor, folder: &Path, stop: &Arc<AtomicBool>)
     let mut report = result?;
     report.ended = ended;
     report.stopping = stopping.elapsed();
-    report.print(args.json);
-    report.check()
+    let verdict = report.check();
+    // After a failure, the table helps to find the cause.
+    if args.json || args.details || verdict.is_err() {
+        report.print(args.json);
+    }
+    if !args.json && verdict.is_ok() {
+        report.print_success(args.stay);
+    }
+    verdict
 }
 
 fn announce_page(address: &str, tls: Option<&Tls>) -> Result<(), String> {

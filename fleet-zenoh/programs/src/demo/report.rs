@@ -171,6 +171,20 @@ impl Report {
         );
     }
 
+    /// Sums up a demo that has passed its [check](Self::check), and suggests `--stay` to those who have not tried it.
+    pub(super) fn print_success(&self, has_stayed: bool) {
+        match self.tasks {
+            0 => outln!("All programs have stopped without an error."),
+            tasks => outln!(
+                "The fleet finished {tasks} of {tasks} tasks in {:.1} s, and no two robots worked on a task at once.",
+                self.working.as_secs_f64()
+            ),
+        }
+        if !has_stayed {
+            outln!("To watch a fleet at work in your browser, run: demo --stay");
+        }
+    }
+
     fn print_work(&self) {
         let phases: Vec<String> = self
             .phases
@@ -184,7 +198,7 @@ impl Report {
             self.lost.len()
         );
         outln!(
-            "accepted              all of the first by a majority within {:.2} s",
+            "accepted              a majority had stored the first batch of tasks after {:.2} s",
             self.accepting.as_secs_f64()
         );
         for rollout in &self.rollouts {
@@ -202,7 +216,7 @@ impl Report {
                 continue; // where robots choose for themselves nobody awards
             }
             outln!(
-                "{what:<21} {} seen; half after {:.2} s, 99 % after {:.2} s; {:.0} a second until half, {:.0} until 90 %",
+                "{what:<21} {} seen; half after {:.2} s, 99 % after {:.2} s; {:.0} tasks a second for the first half, {:.0} for the first 90 %",
                 times.len(),
                 at(times, 0.5),
                 at(times, 0.99),

@@ -6,7 +6,7 @@ use std::process::Stdio;
 
 use serde_json::Value;
 
-use crate::processes::{Process, err, folder, program, until};
+use crate::processes::{Process, err, folder, out, program, until};
 
 fn demo(arguments: &[&str]) -> Value {
     let output = program("demo")
@@ -40,6 +40,28 @@ fn nothing_is_lost_or_done_by_two_when_the_leader_is_killed() {
         (&7.into(), &70.into())
     );
     assert_eq!(result["next_award"].as_array().unwrap().len(), 2);
+}
+
+#[test]
+fn the_demo_ends_with_a_sentence_and_has_its_table_on_request() {
+    let printed = |more: &[&str]| {
+        let mut demo = program("demo");
+        demo.args("--size 1 --tasks 2 --side 2".split(' ')).args(more);
+        let output = demo.output().unwrap();
+        assert!(output.status.success(), "{}", err(&output));
+        out(&output)
+    };
+    let plain = printed(&[]);
+    assert!(
+        plain.starts_with("The fleet finished 2 of 2 tasks in "),
+        "{plain}"
+    );
+    assert!(
+        plain.ends_with("run: demo --stay\n") && plain.lines().count() == 2,
+        "{plain}"
+    );
+    let table = printed(&["--details"]);
+    assert!(table.contains("submitted to running  p50 "), "{table}");
 }
 
 /// Three robots that choose for themselves do six tasks, and this many processes end well.
