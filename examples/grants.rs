@@ -34,7 +34,7 @@ struct Args {
     #[arg(long, requires = "braking")]
     fixed_drives: bool,
 
-    /// Number that all chance comes from.
+    /// Random seed.
     #[arg(long, value_name = "NUMBER", default_value_t = 0)]
     seed: u64,
 }

@@ -66,6 +66,19 @@ pub fn list_only(used: &'static [&'static str]) -> impl FnMut(Arg) -> Arg {
     }
 }
 
+/// The layout of a program's help. Its examples come first, but they are given as `after_help`, because that is what
+/// man pages include.
+pub const EXAMPLES_FIRST: &str = "{about}{after-help}\n\n{usage-heading} {usage}\n\n{all-args}";
+
+/// Returns a function for [`Command::mut_args`] that keeps only the `main` flags in `-h`, so that it fits on a screen.
+/// `--help` still lists the others.
+pub fn short_help(main: &'static [&'static str]) -> impl FnMut(Arg) -> Arg {
+    move |flag| {
+        let is_rare = flag.get_long().is_some_and(|name| !main.contains(&name));
+        flag.hide_short_help(is_rare)
+    }
+}
+
 /// Like [`list_only`], for one command of a program.
 pub fn list_only_in(command: Command, used: &'static [&'static str]) -> Command {
     // Clap does not hand a flag of the program down to a command that has one with the same id.
@@ -79,10 +92,10 @@ pub fn list_only_in(command: Command, used: &'static [&'static str]) -> Command 
 #[command(next_help_heading = "Installation")]
 struct Generate {
     /// Print completions for a shell, and end
-    #[arg(long, value_name = "SHELL")]
+    #[arg(long, value_name = "SHELL", hide_short_help = true)]
     completions: Option<Shell>,
     /// Write the man pages into a folder, and end
-    #[arg(long, value_name = "FOLDER")]
+    #[arg(long, value_name = "FOLDER", hide_short_help = true)]
     man_pages: Option<PathBuf>,
 }
 

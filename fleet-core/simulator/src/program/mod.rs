@@ -10,6 +10,10 @@ use std::sync::atomic::{AtomicBool, Ordering};
 pub use parallel::{cores, in_parallel};
 pub use values::{fading, seconds, topology};
 
+/// The layout of a program's help. Its examples come first, but they are given as `after_help`, because that is what
+/// man pages include.
+pub(crate) const EXAMPLES_FIRST: &str = "{about}{after-help}\n\n{usage-heading} {usage}\n\n{all-args}";
+
 /// Colours for plots that people with any sight tell apart (Okabe & Ito 2008), as red, green and blue.
 pub const COLOURS: [[u8; 3]; 7] = [
     [0, 114, 178],

@@ -10,7 +10,7 @@ use fleet_files::recurrence::Timestamp;
 
 use super::bundled::Choice;
 use super::counts::{Counts, counts};
-use crate::program::{fading, seconds, topology};
+use crate::program::{EXAMPLES_FIRST, fading, seconds, topology};
 use crate::readers::Options;
 use crate::readers::site::Additions;
 use crate::run::{Allocator, Choices, ObjectiveChoice, Strategy, UrgencyChoice};
@@ -77,6 +77,9 @@ const NOT_IN_LOCKSTEP: [&str; 28] = [
 /// splits once, and a robot that breaks down. The same file, options and seed give the same run.
 #[derive(Parser, Debug)]
 #[command(name = "simulate", version, max_term_width = 100, after_long_help = AFTER)]
+// `-h` has only the first examples.
+#[command(help_template = EXAMPLES_FIRST, after_help = Vec::from_iter(AFTER.lines().take(4)).join("\n"))]
+#[command(mut_args = short_help)]
 pub(crate) struct Args {
     /// A scenario or the settings of a site (.toml), a League of Robot Runners problem (.json), a map (MovingAI, Nav2, LIF, Open-RMF, openTCS), or a routing
     /// problem that `solve` reads [default: the bundled warehouse].
@@ -106,7 +109,7 @@ pub(crate) struct Args {
     #[arg(long, value_name = "NAME|WEIGHTS")]
     objective: Option<ObjectiveChoice>,
 
-    /// Number that all chance comes from, of the scenario and of the run [default: the scenario's].
+    /// Random seed of the scenario and of the run [default: the scenario's].
     #[arg(long, value_name = "NUMBER")]
     seed: Option<u64>,
 
@@ -378,6 +381,15 @@ impl Args {
             cache_bytes: Some(self.map_cache.saturating_mul(1 << 20)),
         }
     }
+}
+
+/// Keeps only the main flags in `-h`, so that it fits on a screen.
+fn short_help(flag: clap::Arg) -> clap::Arg {
+    let main = "scenario strategy algorithm seed duration robots tasks report json traffic live";
+    let is_rare = flag
+        .get_long()
+        .is_some_and(|name| main.split(' ').all(|other| other != name));
+    flag.hide_short_help(is_rare)
 }
 
 fn tasks(text: &str) -> Result<Tasks, String> {

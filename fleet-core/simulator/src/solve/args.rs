@@ -3,6 +3,7 @@
 use std::path::PathBuf;
 
 use crate::instances::{Format, Goal, Method, Rounding};
+use crate::program::EXAMPLES_FIRST;
 use clap::Parser;
 use clap::builder::RangedU64ValueParser;
 
@@ -27,6 +28,8 @@ Exit codes:
 /// Solves routing and task allocation problems from their files, and checks what was found.
 #[derive(Parser, Debug)]
 #[command(name = "solve", version, max_term_width = 100, after_long_help = AFTER)]
+// `-h` has only the first examples.
+#[command(help_template = EXAMPLES_FIRST, after_help = Vec::from_iter(AFTER.lines().take(4)).join("\n"))]
 pub(crate) struct Args {
     /// The problems.
     #[arg(required = true, value_name = "FILE")]
@@ -40,7 +43,7 @@ pub(crate) struct Args {
     #[arg(long, value_name = "COUNT", value_parser = RangedU64ValueParser::<u64>::new().range(0..=1_000_000_000_000))]
     pub(crate) rounds: Option<u64>,
 
-    /// What the search draws its chances from.
+    /// Random seed of the search.
     #[arg(long, default_value_t = 1)]
     pub(crate) seed: u64,
 

@@ -8,11 +8,18 @@ use fleet_deploy::cli::{self, ServiceArgs};
 use fleet_deploy::setup::{EventsArgs, Ros2Args};
 use fleet_deploy::{exit, orchestrator};
 
+const EXAMPLES: &str = "\
+Examples:
+  orchestrator --id orchestrator-1 --listen tcp/127.0.0.1:7447 --http 8080   on this machine, with the live page
+  orchestrator --id orchestrator-1 --config site.toml                        with the settings of a site";
+
 /// Gives tasks to robots, and records who owns them
 #[derive(Parser)]
 #[command(version)]
+#[command(help_template = cli::EXAMPLES_FIRST, after_help = EXAMPLES)]
+#[command(mut_args = cli::short_help(&["id", "config", "fleet", "orchestrators", "connect", "listen", "data", "map", "certs", "http", "log-level"]))]
 struct Args {
-    /// Which of the orchestrators this is
+    /// This orchestrator's name. To vote, it must be in --orchestrators, which by default has only orchestrator-1
     #[arg(long, value_name = "ORCHESTRATOR_ID", env = "ORCHESTRATOR_ID")]
     id: Option<String>,
     /// Follow the fleet without a vote, for fleetctl, the live page and HTTP. It may come and go

@@ -28,10 +28,18 @@ const FLEET_FLAGS: &[&str] = &[
     "certs",
 ];
 
+const EXAMPLES: &str = "\
+Examples:
+  robot --id amr-1 --connect tcp/127.0.0.1:7447                a simulated robot
+  robot --id amr-1 --config site.toml --site park-1            the same at a named place of a site
+  robot --id cart --config site.toml --body socket:cart.sock   a real robot, which your program drives";
+
 /// A robot's node, with a simulated body, a robot of ROS 2, or a program of your own
 #[derive(Parser)]
 #[command(version, mut_args = cli::list_only(FLEET_FLAGS))]
 #[command(mut_subcommands = |command| cli::list_only_in(command, &[]))]
+#[command(help_template = cli::EXAMPLES_FIRST, after_help = EXAMPLES)]
+#[command(mut_args = cli::short_help(&["id", "at", "site", "body", "config", "fleet", "connect", "data", "certs", "log-level"]))]
 struct Args {
     /// The robot's name or UUID
     #[arg(long, value_name = "ROBOT_ID", env = "ROBOT_ID")]
@@ -51,7 +59,8 @@ struct Args {
     /// The named place of the map where the robot starts
     #[arg(long, value_name = "NAME", env = "ROBOT_SITE")]
     site: Option<String>,
-    /// What moves: `simulated`, `ros2`, `socket:PATH` for a program that speaks the body protocol, or `vda5050` for the vehicles of --config
+    /// What moves: `ros2`, `socket:PATH` for a program that speaks the body protocol, `vda5050` for the vehicles of --config,
+    /// or `simulated`, the default, which reports tasks as done although nothing moves
     #[arg(long, value_parser = body)]
     body: Option<(BodyKind, Option<PathBuf>)>,
     /// The namespace of the robot in ROS 2
@@ -82,9 +91,9 @@ struct Args {
 
 #[derive(Subcommand)]
 enum Command {
-    /// Check this machine for real-time work, and print the commands that mend it; changes nothing
+    /// Check this machine for real-time work, and print the commands that fix it; changes nothing
     ///
-    /// Run the doctor as the robot's user. Exit codes: 0 nothing to mend; 1 something to mend; 2 wrong input.
+    /// Run the doctor as the robot's user. Exit codes: 0 nothing to fix; 1 something to fix; 2 wrong input.
     Doctor(doctor::Args),
     /// Try a program that speaks the body protocol, without a fleet; THIS MOVES THE BODY
     ///

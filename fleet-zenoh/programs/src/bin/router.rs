@@ -6,9 +6,15 @@ use clap::Parser;
 use fleet_deploy::cli::{self, ServiceArgs};
 use fleet_deploy::{exit, router};
 
+const EXAMPLES: &str = "\
+Examples:
+  router --listen tcp/0.0.0.0:7447                             for the programs of one site
+  router --listen tcp/0.0.0.0:7447 --connect tcp/site-1:7447   linked to the router of another site";
+
 /// Forwards messages between programs that have no direct link, at one site and between sites
 #[derive(Parser)]
 #[command(version, mut_args = cli::list_only(&["config", "fleet", "connect", "listen", "certs"]))]
+#[command(help_template = cli::EXAMPLES_FIRST, after_help = EXAMPLES)]
 struct Args {
     #[command(flatten)]
     service: ServiceArgs,

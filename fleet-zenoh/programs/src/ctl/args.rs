@@ -9,7 +9,7 @@ use fleet_core::TaskId;
 use crate::setup::Common;
 use crate::tasks::Format;
 
-/// Speaks to a fleet
+/// Control a running fleet
 ///
 /// Exit codes: 0 done; 1 refused, wholly or in part; 2 wrong input, nothing was asked; 3 no orchestrator answered; 4 not
 /// done in time, or not known to be: ask again.
@@ -68,9 +68,9 @@ pub(crate) enum Command {
     /// Make, rotate and list the keys for encryption at rest
     #[command(subcommand)]
     Keys(super::keys::Keys),
-    /// Compute where components run: robot, edge or cloud; asks nobody
+    /// Compute where components run: robot, edge or cloud; works offline
     Place(super::place::Place),
-    /// Write Kubernetes and Compose files for a placement; asks nobody
+    /// Write Kubernetes and Compose files for a placement; works offline
     Manifests(super::manifests::Manifests),
     /// Show and change the settings of the working fleet
     #[command(subcommand)]
@@ -194,7 +194,7 @@ pub(crate) enum Command {
     },
     /// Show orchestrators, robots and how many tasks there are
     Status,
-    /// Make a token for the live page from your certificate; asks nobody
+    /// Make a token for the live page from your certificate; works offline
     Token(super::token::Token),
     /// Show the health of the fleet, its cells and its programs
     Health(super::health::Health),
@@ -205,7 +205,7 @@ pub(crate) enum Command {
         /// The shell
         shell: Shell,
     },
-    /// Check the recurring work of a settings file, and show when it is due; asks nobody
+    /// Check the recurring work of a settings file, and show when it is due; works offline
     Rounds {
         /// How many times to show of each round
         #[arg(long, value_name = "N", default_value_t = 5)]

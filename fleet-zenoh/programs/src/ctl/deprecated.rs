@@ -11,7 +11,7 @@ use super::args::{Command, CommandLine, Drain, Halt, HaltArgs, Pause, ResumeArgs
 use super::{certs, events, health, keys, manifests, map, place, resources, rollout, settings, token};
 use crate::settings::Common;
 
-/// Speaks to a fleet
+/// Control a running fleet
 ///
 /// Exit codes: 0 done; 1 refused, wholly or in part; 2 wrong input, nothing was asked; 3 no orchestrator answered; 4 not
 /// done in time, or not known to be: ask again.
@@ -63,9 +63,9 @@ pub enum Verb {
     /// Make, rotate and list the keys for encryption at rest
     #[command(subcommand)]
     Keys(keys::Keys),
-    /// Compute where components run: robot, edge or cloud; asks nobody
+    /// Compute where components run: robot, edge or cloud; works offline
     Place(place::Place),
-    /// Write Kubernetes and Compose files for a placement; asks nobody
+    /// Write Kubernetes and Compose files for a placement; works offline
     Manifests(manifests::Manifests),
     /// Show and change the settings of the working fleet
     #[command(subcommand)]
@@ -108,7 +108,7 @@ pub enum Verb {
     },
     /// Show orchestrators, robots and how many tasks there are
     Status,
-    /// Make a token for the live page from your certificate; asks nobody
+    /// Make a token for the live page from your certificate; works offline
     Token(token::Token),
     /// Show the health of the fleet, its cells and its programs
     Health(health::Health),
@@ -119,7 +119,7 @@ pub enum Verb {
         /// The shell
         shell: Shell,
     },
-    /// Check the recurring work of a settings file, and show when it is due; asks nobody
+    /// Check the recurring work of a settings file, and show when it is due; works offline
     Rounds {
         /// How many times to show of each round
         #[arg(long, value_name = "N", default_value_t = 5)]

@@ -24,14 +24,20 @@ const OTHERS: &str = "Other commands";
 /// The flags of the fleet that a command needs to reach the orchestrators.
 const FLAGS: &[&str] = &["config", "fleet", "connect", "certs"];
 
+const EXAMPLES: &str = "\
+Examples:
+  fleetctl --connect tcp/127.0.0.1:7447 status    show the robots, and count the tasks
+  fleetctl --config site.toml submit orders.csv   submit the tasks of a table";
+
 /// Returns the command line of `fleetctl`, with its help.
 pub(super) fn command() -> Command {
     let command = CommandLine::command()
         .mut_args(cli::list_only(FLAGS))
+        .mut_args(cli::short_help(&[
+            "json", "timeout", "config", "fleet", "connect", "certs",
+        ]))
         .mut_subcommands(with_its_flags);
-    // Clap has one heading for all commands. A template changes neither man pages nor completions.
-    let template = template(&command, GROUPS);
-    command.help_template(template)
+    with_groups(command.after_help(EXAMPLES), GROUPS)
 }
 
 /// Lists those flags of the fleet that `command` uses.
@@ -51,7 +57,8 @@ fn with_its_flags(command: Command) -> Command {
     cli::list_only_in(command, used)
 }
 
-fn template(program: &Command, groups: &[Group]) -> String {
+/// Lists the commands of `program` in `groups`. To fit on a screen, `-h` describes only those of the first group.
+fn with_groups(program: Command, groups: &[Group]) -> Command {
     let (header, literal) = (
         program.get_styles().get_header(),
         program.get_styles().get_literal(),
@@ -73,20 +80,33 @@ fn template(program: &Command, groups: &[Group]) -> String {
     }
     sections.push((OTHERS, left));
 
-    let mut text = "{about-with-newline}\n{usage-heading} {usage}\n".to_owned();
+    let (mut short, mut long) = (String::new(), String::new());
     for (title, commands) in sections.iter().filter(|(_, commands)| !commands.is_empty()) {
-        text += &format!("\n{header}{title}:{header:#}\n");
+        long += &format!("\n{header}{title}:{header:#}\n");
         for command in commands {
             let (name, about) = (
                 command.get_name(),
                 command.get_about().cloned().unwrap_or_default(),
             );
-            text += &format!("  {literal}{name:width$}{literal:#}  {about}\n");
+            long += &format!("  {literal}{name:width$}{literal:#}  {about}\n");
+        }
+        if short.is_empty() {
+            short = format!("{long}\n");
+        } else {
+            let names = Vec::from_iter(commands.iter().map(|command| command.get_name()));
+            short += &format!("{header}{title}:{header:#} {}\n", names.join(", "));
         }
     }
-    text + &format!(
-        "\n{header}Options:{header:#}\n{{options}}\n\n`fleetctl help COMMAND` has the flags of a command."
-    )
+    // Clap has one heading for all commands, and one template for both kinds of help. So the lists take the place of
+    // `before_help`, which has a short and a long form, and changes neither man pages nor completions.
+    let template = format!(
+        "{{about}}{{after-help}}\n\n{{usage-heading}} {{usage}}\n\n{{before-help}}{header}Options:{header:#}\n{{options}}\n\n\
+         `fleetctl help COMMAND` has the flags of a command."
+    );
+    program
+        .before_help(short.trim().to_owned())
+        .before_long_help(long.trim().to_owned())
+        .help_template(template)
 }
 
 #[cfg(test)]
@@ -97,8 +117,8 @@ mod tests {
     fn a_command_that_no_group_names_comes_last() {
         let commands = ["new", "b", "a"].map(|name| Command::new(name).about("Does it"));
         let program = Command::new("program").subcommands(commands);
-        let template = template(&program, &[("First", &["a", "gone", "b"]), ("Empty", &["gone"])]);
-        let help = program.help_template(template).render_help().to_string();
+        let mut program = with_groups(program, &[("First", &["a", "gone", "b"]), ("Empty", &["gone"])]);
+        let help = program.render_long_help().to_string();
         let listed =
             "\nFirst:\n  a    Does it\n  b    Does it\n\nOther commands:\n  new  Does it\n\nOptions:";
         assert!(help.contains(listed), "{help}");

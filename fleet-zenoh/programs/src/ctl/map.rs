@@ -1,4 +1,4 @@
-//! `fleetctl map`: shows what the programs read from a map. It asks nobody.
+//! `fleetctl map`: shows what the programs read from a map. It works offline.
 
 use std::fs;
 use std::path::{Path, PathBuf};

@@ -21,12 +21,12 @@ const DAYS: i32 = 90;
 /// What can be done about updates.
 #[derive(Subcommand, Clone)]
 pub enum Rollout {
-    /// Print the public half of a signing key, and make the key if the file does not exist; asks nobody
+    /// Print the public half of a signing key, and make the key if the file does not exist; works offline
     Key {
         /// The private key, Ed25519 in PEM
         file: PathBuf,
     },
-    /// Sign a file, and write FILE.manifest; asks nobody
+    /// Sign a file, and write FILE.manifest; works offline
     Sign {
         /// What robots install: a program, a settings file, an image or a bundle
         file: PathBuf,
@@ -94,7 +94,7 @@ pub(super) fn run(rollout: &Rollout, args: &CommandLine) -> Result<(), Failure> 
     show::ask(&asker, &order, args.json, |answer| outln!("{}", headline(answer)))
 }
 
-/// What a command that asks nobody has made.
+/// What an offline command has made.
 #[derive(Serialize)]
 #[serde(rename_all = "lowercase")]
 enum Made {

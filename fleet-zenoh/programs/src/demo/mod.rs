@@ -119,12 +119,20 @@ impl DemoFlags {
     }
 }
 
-/// Three orchestrators and robots as processes on this machine, and tasks for them
+const EXAMPLES: &str = "\
+Examples:
+  demo --size 5 --tasks 20   five robots do 20 tasks, and the result is checked
+  demo --stay                a warehouse to watch in your browser, until Ctrl-C
+  demo --kill-leader 3       the fleet goes on although its leader is killed";
+
+/// Runs three orchestrators and simulated robots as processes on this machine, and gives them tasks
 #[derive(Parser)]
 #[command(name = "demo", version)]
 #[command(mut_args = cli::list_only(&["fleet", "size", "strategy", "algorithm", "priority", "map"]))]
 #[command(mut_arg("size", |flag| flag.help("The number of robots; by default 50, with --update 20, with --stay 12")))]
 #[command(mut_arg("map", |flag| flag.help("The map for --stay; by default a small warehouse")))]
+#[command(help_template = cli::EXAMPLES_FIRST, after_help = EXAMPLES)]
+#[command(mut_args = cli::short_help(&["size", "map", "tasks", "kill-leader", "keep", "json", "details", "stay", "vehicles", "tls"]))]
 struct Program {
     #[command(flatten)]
     demo: DemoFlags,

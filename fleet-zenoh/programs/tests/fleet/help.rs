@@ -76,6 +76,49 @@ fn a_program_lists_the_flags_that_it_uses_and_takes_all() {
 }
 
 #[test]
+fn each_help_begins_with_an_example_and_the_short_one_fits_on_a_screen() {
+    // `simulate` looks for the task list of its example while it reads its flags.
+    let folder = folder("examples-of-help");
+    fs::write(folder.join("tasks.csv"), "").unwrap();
+    for (name, path, says) in [
+        ("orchestrator", path("orchestrator"), "only orchestrator-1"),
+        ("robot", path("robot"), "`simulated`, the default"),
+        ("router", path("router"), "--listen <"),
+        ("fleetctl", path("fleetctl"), "Control a running fleet"),
+        ("demo", path("demo"), "--stay"),
+        ("offload", env!("CARGO_BIN_EXE_offload"), "--placement <"),
+        ("scheduler", env!("CARGO_BIN_EXE_scheduler"), "--connect <"),
+        ("simulate", env!("CARGO_BIN_EXE_simulate"), "Random seed"),
+        ("solve", env!("CARGO_BIN_EXE_solve"), "Random seed"),
+    ] {
+        let run = |words: &[&str]| {
+            outside_of_fleets(Command::new(path))
+                .current_dir(&folder)
+                .args(words)
+                .output()
+                .unwrap()
+        };
+        let [short, long] = ["-h", "--help"].map(|flag| out(&run(&[flag])));
+        assert!(short.lines().count() <= 40, "{short}");
+        assert!(long.contains("--man-pages"), "{long}");
+        for help in [short, long] {
+            assert!(help.contains(says), "{help}");
+            let head = help.split_once("Usage:").unwrap().0;
+            assert!(head.contains(&format!("Examples:\n  {name} ")), "{help}");
+            for example in head
+                .lines()
+                .filter(|line| line.starts_with(&format!("  {name} ")))
+            {
+                // The parser refuses an unknown flag or command before it comes to `--help`.
+                let command = example.trim().split("  ").next().unwrap();
+                let words = Vec::from_iter(command.split(' ').skip(1).chain(["--help"]));
+                assert!(run(&words).status.success(), "{example}");
+            }
+        }
+    }
+}
+
+#[test]
 fn a_command_lists_its_options_under_one_heading() {
     let help = help("fleetctl unload");
     assert_eq!(help.matches("Options:").count(), 1, "{help}");
