@@ -175,7 +175,8 @@ impl<B: Body> Member<B> {
             if stop.load(Ordering::Relaxed)
                 && let Some(given) = self.drain()
             {
-                info!("{}", log::draining(&name, given, self.task()));
+                let line = log::draining(&name, given, self.task());
+                info!("{line}");
             }
         }
         self.end().inspect(|()| info!("{name}: drained and stopped"))
