@@ -17,12 +17,25 @@ pub struct Incident {
     /// `ERROR` if one of its alerts is an error. Otherwise the level of its cause: `WARN` or `STALE`.
     #[cfg_attr(feature = "schema", schemars(with = "String"))]
     pub level: Level,
+    /// Whether it holds up most of the fleet's robots or tasks, or keeps the fleet from accepting tasks.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub critical: bool,
+    /// How many robots cannot work because of it.
+    #[serde(skip_serializing_if = "is_zero")]
+    pub held_robots: usize,
+    /// How many tasks cannot go on because of it.
+    #[serde(skip_serializing_if = "is_zero")]
+    pub held_tasks: usize,
     /// The cause first, and then what follows from it.
     pub alerts: Vec<IncidentAlert>,
     /// What is left to do, in its order.
     pub steps: Vec<IncidentStep>,
     /// Who has seen all of it. Null if nobody has.
     pub acknowledged: Option<Acknowledged>,
+}
+
+fn is_zero(count: &usize) -> bool {
+    *count == 0
 }
 
 /// One kind of trouble within an incident.
@@ -61,8 +74,11 @@ pub struct IncidentStep {
     /// The task to look at.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub task: Option<String>,
-    /// The orders of which a person chooses one.
+    /// The orders of which a person chooses one, unless they belong `together`.
     pub orders: Vec<StepOrder>,
+    /// Whether the step needs all of its orders, one after the other.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub together: bool,
 }
 
 /// An order that carries out a step.

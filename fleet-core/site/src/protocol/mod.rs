@@ -17,6 +17,7 @@
 //! ```
 
 mod alerts;
+mod bid_parts;
 mod change;
 mod charge;
 mod checks;
@@ -42,11 +43,13 @@ mod rollout;
 #[cfg(feature = "schema")]
 pub mod schema;
 mod settings;
+mod site_events;
 mod status;
 mod task;
 mod traffic;
 
 pub use alerts::{Acknowledge, Acknowledged};
+pub use bid_parts::{BidPart, BidRates};
 pub use change::{ChangeTask, TaskChanged};
 pub use charge::{Charge, Charging};
 pub use checks::TASKS;

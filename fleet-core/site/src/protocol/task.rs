@@ -8,6 +8,7 @@ use fleet_core::{Cost, Decline, Epoch, Holdup, Phase, RobotId, Waiting};
 use fleet_maps::SiteMap;
 use serde::{Deserialize, Serialize};
 
+use super::bid_parts::{BidPart, BidRates};
 use super::loads::StrandedLoad;
 use crate::names;
 use crate::tasks::json::Task;
@@ -180,6 +181,15 @@ impl Award {
         }
     }
 
+    /// Describes an award, and splits each bid into [parts](Bid::parts) by these `rates`.
+    pub fn with_parts(award: &Awarded, rates: &BidRates) -> Self {
+        let mut described = Award::of(award);
+        for (described, (_, bid)) in described.bids.iter_mut().zip(&award.bids) {
+            described.parts = rates.parts(&bid.terms);
+        }
+        described
+    }
+
     /// Adds what [`Event::OwnPrices`](fleet_core::Event::OwnPrices) says of the robots.
     #[must_use]
     pub fn with_own_prices(mut self, prices: &[(RobotId, fleet_core::OwnTerm)]) -> Self {
@@ -222,6 +232,9 @@ pub struct Bid {
     pub cost: f64,
     /// The terms that are not zero.
     pub terms: BTreeMap<String, f64>,
+    /// The same cost for people: the metres, the time until the task is done, and what urgency adds.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub parts: Vec<BidPart>,
     /// The extra metres around closures and stuck robots that the terms include.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub detour: Option<f64>,
