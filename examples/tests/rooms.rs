@@ -67,7 +67,7 @@ const LAYERS: &[(&str, &[&str])] = &[
             "rounds",
             "protocol/checks protocol/json protocol/moment protocol/question",
             "protocol/schema",
-            "protocol/change protocol/halts protocol/health protocol/loads protocol/resources protocol/robot",
+            "protocol/bid_parts protocol/change protocol/halts protocol/health protocol/loads protocol/resources protocol/robot",
             "protocol/founding protocol/outcomes protocol/restore protocol/status protocol/task",
             "protocol",
         ],
@@ -98,10 +98,10 @@ const LAYERS: &[(&str, &[&str])] = &[
     (
         "fleet-core/live/src",
         &[
-            "acknowledgements assets http origin picture shapes troubles",
+            "acknowledgements assets csv http origin picture shapes troubles",
             "incidents reasons site",
             "backend",
-            "day history schedule routes report v1",
+            "day history schedule routes report timeline v1",
             "answer",
             "view run",
         ],

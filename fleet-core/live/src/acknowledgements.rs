@@ -48,7 +48,7 @@ impl Causes {
 }
 
 /// FNV-1a. Names would not fit into one document.
-fn fingerprint(name: &str) -> u32 {
+pub(crate) fn fingerprint(name: &str) -> u32 {
     let step = |hash: u32, byte: u8| (hash ^ u32::from(byte)).wrapping_mul(0x0100_0193);
     name.bytes().fold(0x811c_9dc5, step)
 }

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use fleet_core::health::{Level, Status};
 use fleet_core::{Point, Travel};
+use fleet_maps::SiteMap;
 use fleet_site::protocol::{Health, HealthSummary, Incident, Link, NodeHealth, to_json};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -106,7 +107,7 @@ impl Answer {
         }
     }
 
-    /// Returns the incidents of an overview: errors first, and those that people have acknowledged last.
+    /// Returns the incidents of an overview: the most costly first, and those that people have acknowledged last.
     pub fn incidents(&self) -> &[Incident] {
         match &self.0 {
             Shape::Fleet(fleet) => fleet.incidents.as_deref().unwrap_or_default(),
@@ -129,6 +130,13 @@ impl Answer {
         if let Shape::Fleet(fleet) = &mut self.0 {
             let place = |(name, point): (&str, Point)| (name.to_owned(), position(point.into()));
             fleet.places = places.map(place).collect();
+        }
+    }
+
+    /// Gives the areas in the steps of incidents their levels on `map`, as the order `floor` needs them. Call this last.
+    pub fn add_levels(&mut self, map: &SiteMap) {
+        if let Shape::Fleet(fleet) = &mut self.0 {
+            incidents::add_levels(fleet.incidents.as_deref_mut().unwrap_or_default(), map);
         }
     }
 
@@ -218,6 +226,13 @@ impl Answer {
     pub fn add_schedule(&mut self, visits: &[Visit], names: &dyn Names) {
         if let Shape::Robot(robot) = &mut self.0 {
             robot.stops = Some(schedule::planned(visits, names));
+        }
+    }
+
+    /// Adds to a robot its top speed, which the fleet does not know.
+    pub fn add_top_speed(&mut self, speed: Option<f64>) {
+        if let Shape::Robot(robot) = &mut self.0 {
+            robot.top_speed = speed;
         }
     }
 

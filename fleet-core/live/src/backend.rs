@@ -1,6 +1,7 @@
 //! What the page needs from the program that serves it.
 
 use fleet_core::{NodeId, Priority, RobotId, TaskId};
+use fleet_site::protocol::TaskEvent;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
@@ -29,6 +30,11 @@ pub trait Backend: Send + Sync + 'static {
 
     /// Notes that the server refused an order, because the user may not give it.
     fn forbidden(&self, _user: &User, _verb: &str) {}
+
+    /// Returns the events that are `wanted`, oldest first, for a server that has no routes of its own for the history.
+    fn history(&self, _wanted: &dyn Fn(&TaskEvent) -> bool) -> Vec<TaskEvent> {
+        Vec::new()
+    }
 
     /// Returns the [URLs](crate::url) of all servers of this page. A page from one of them may use the others.
     fn servers(&self) -> Vec<String> {
@@ -130,6 +136,9 @@ pub struct TaskFilter {
     pub(crate) priority: Option<Priority>,
     /// Part of the name, the note or the robot's name.
     pub(crate) text: String,
+    /// The positions of the places whose names have that text, in centimetres. A task with a stop there matches too.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(crate) places: Vec<[i64; 2]>,
     pub(crate) page: usize,
 }
 

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, VecDeque};
 
 use fleet_core::output::{Awarded, Reopened};
 use fleet_core::{Decline, Event, Node, Phase, RobotId, TaskId, Terms, Time, UtcTime};
-use fleet_site::protocol::reopening;
+use fleet_site::protocol::{BidRates, reopening};
 
 use crate::Names;
 use crate::day::{Day, Tally};
@@ -32,7 +32,7 @@ pub(crate) struct Auction {
     winner: RobotId,
     cost: f64,
     second: Option<f64>,
-    opened: UtcTime,
+    pub(crate) opened: UtcTime,
     closed: UtcTime,
     bidders: usize,
     bids: Vec<(RobotId, f64, Terms)>,
@@ -213,7 +213,7 @@ impl Auction {
         }
     }
 
-    pub(crate) fn full(&self, names: &dyn Names) -> shapes::Auction {
+    pub(crate) fn full(&self, names: &dyn Names, rates: &BidRates) -> shapes::Auction {
         let bid = |(robot, cost, terms): &(RobotId, f64, Terms)| {
             (
                 names.robot(*robot),
@@ -230,6 +230,7 @@ impl Auction {
         shapes::Auction {
             opened: Some(self.opened.as_secs_f64()),
             bids: Some(self.bids.iter().map(bid).collect()),
+            parts: self.bids.iter().map(|(.., terms)| rates.parts(terms)).collect(),
             left_out: Some(self.bidders - self.bids.len()),
             declined: Some(self.others.iter().map(group).collect()),
             ..self.brief(names)

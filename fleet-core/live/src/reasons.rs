@@ -123,9 +123,11 @@ impl Reason {
     pub(crate) fn add_to(&self, task: &mut Task) {
         // The robot may have chosen the task under an earlier ownership.
         let choice = self.choice.filter(|choice| choice.epoch == task.epoch);
+        let rates = task.rates;
         task.choice = Some(choice.map(|Choice { terms, second, .. }| OwnBid {
             cost: terms.total(),
             terms: terms.named().map(|(_, value)| value).into(),
+            parts: rates.map(|rates| rates.parts(&terms)).unwrap_or_default(),
             second,
         }));
         task.detour = Some(self.detour);

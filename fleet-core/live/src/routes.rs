@@ -21,7 +21,7 @@ use tokio::sync::Semaphore;
 
 use crate::shapes::position;
 use crate::v1::{self, Caller, Failure};
-use crate::{Backend, Query, User, assets, origin};
+use crate::{Backend, Query, User, assets, origin, timeline};
 
 /// The largest body of a request, in bytes.
 const BODY: usize = 64 << 10;
@@ -92,7 +92,7 @@ impl IntoResponse for Refusal {
 
 /// Returns the page and its interface. The files of the page say nothing about the fleet, so they need no credentials.
 ///
-/// Of [`/v1`](v1) it has only `POST /v1/orders/{verb}`, which the page uses.
+/// Of [`/v1`](v1) it has only what the page uses: `POST /v1/orders/{verb}`, and the [history](Backend::history).
 pub fn router(backend: Arc<dyn Backend>) -> Router {
     routes(backend, None)
 }
@@ -120,6 +120,7 @@ fn routes(backend: Arc<dyn Backend>, v1: Option<Router>) -> Router {
         Router::new()
             .route("/v1/orders/{verb}", post(order_v1))
             .with_state(app.clone())
+            .merge(timeline::routes(&app.backend))
     };
     let v1 = v1.unwrap_or_else(orders).with_state(());
     let wrong_method = async |uri: Uri| {

@@ -7,7 +7,9 @@ use std::collections::BTreeMap;
 
 use fleet_core::health::{Level, Restriction};
 use fleet_core::{Drain, Place, Priority, Strategy};
-use fleet_site::protocol::{Acknowledged, HaltRecord, Incident, Link, ResourceUse, present};
+use fleet_site::protocol::{
+    Acknowledged, BidPart, BidRates, HaltRecord, Incident, Link, ResourceUse, present,
+};
 use serde::{Deserialize, Serialize};
 
 use crate::troubles::Findings;
@@ -246,6 +248,9 @@ pub(crate) struct Auction {
     /// The robot, the cost and the terms of each bid, as `shared/bids.js` takes them.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) bids: Option<Vec<(String, f64, Vec<f64>)>>,
+    /// The parts of each of these bids. They are no column of `bids`, because earlier builds could not read that.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(crate) parts: Vec<Vec<BidPart>>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) left_out: Option<usize>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -314,6 +319,9 @@ pub(crate) struct Task {
     pub(crate) deadline: Option<f64>,
     pub(crate) epoch: u32,
     pub(crate) failures: u32,
+    /// With these, the server that asks the robot for its own bid can split that bid.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) rates: Option<BidRates>,
     #[serde(deserialize_with = "present", skip_serializing_if = "Option::is_none")]
     pub(crate) choice: Option<Option<OwnBid>>,
     #[serde(deserialize_with = "present", skip_serializing_if = "Option::is_none")]
@@ -329,6 +337,9 @@ pub(crate) struct Stop {
     pub(crate) at: Position,
     pub(crate) service: f64,
     pub(crate) done: bool,
+    /// What the robot picks up (above 0) or puts down (below 0).
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(crate) load: Vec<f64>,
     /// The action with its parameters, as people write it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) action: Option<String>,
@@ -342,6 +353,8 @@ pub(crate) struct Stop {
 pub(crate) struct OwnBid {
     pub(crate) cost: f64,
     pub(crate) terms: Vec<f64>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(crate) parts: Vec<BidPart>,
     pub(crate) second: Option<f64>,
 }
 
@@ -359,7 +372,15 @@ pub(crate) struct Detour {
 pub(crate) struct Robot {
     pub(crate) name: String,
     pub(crate) at: Position,
+    /// The speed with which the robot plans. It is lower than the top speed where traffic delays the robots.
     pub(crate) speed: f64,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) top_speed: Option<f64>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(crate) load_capacity: Vec<f64>,
+    /// The name of each running task whose load the robot has picked up, and that load.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(crate) loads: Vec<(String, Vec<f64>)>,
     pub(crate) abilities: Vec<String>,
     pub(crate) tasks: Vec<String>,
     pub(crate) silence: Option<u64>,

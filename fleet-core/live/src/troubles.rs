@@ -12,6 +12,10 @@ pub(crate) const FALLEN: &str = "fallen";
 pub(crate) const DOUBTED: &str = "doubted-pose";
 pub(crate) const MANUAL: &str = "manual";
 pub(crate) const TOO_NEAR: &str = "too-near";
+/// The id of the trouble of robots whose body program does not answer.
+pub(crate) const NO_BODY: &str = "check:body-link:ERROR";
+/// The id of the alert that lasts while the robots around a robot are halted for a person.
+pub(crate) const SECURED: &str = "secured";
 
 /// What the node of the server has found.
 #[derive(Clone, PartialEq, Debug, Default)]

@@ -5,15 +5,15 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::troubles::{Cause, DOUBTED, FALLEN, MANUAL, NAMED, Subject, TOO_NEAR, Trouble};
+use crate::troubles::{Cause, DOUBTED, FALLEN, MANUAL, NAMED, NO_BODY, SECURED, Subject, TOO_NEAR, Trouble};
 
 /// The most robots that have an incident of their own. The next one gets its turn when one of them is mended.
 const OWN: usize = 20;
 /// A cause is looked for through this many robots that block each other. They can also stand in a ring.
 const CHAIN: usize = 64;
 /// The troubles of a robot that stands. If it has several, the last one counts.
-const STANDING: [&str; 8] = [
-    "blocked", TOO_NEAR, "silent", "halted", "empty", MANUAL, DOUBTED, FALLEN,
+pub(super) const STANDING: [&str; 9] = [
+    "blocked", TOO_NEAR, "silent", "halted", NO_BODY, "empty", MANUAL, DOUBTED, FALLEN,
 ];
 
 /// The troubles that have one cause.
@@ -106,8 +106,8 @@ impl<'a> Roots<'a> {
             let subjects = trouble.subjects.iter();
             subjects.map(move |subject| (subject.name.as_str(), (trouble, subject)))
         });
-        let has_work_left = with("stranded").chain(with("needs-person"));
-        let is_down = [FALLEN, DOUBTED, "silent", "empty"]
+        let has_work_left = [SECURED, "stranded", "needs-person"].into_iter().flat_map(with);
+        let is_down = [FALLEN, DOUBTED, "silent", "empty", NO_BODY]
             .into_iter()
             .flat_map(with)
             .filter(|trouble| trouble.total <= NAMED);

@@ -1,8 +1,14 @@
 //! One incident for each cause, from the troubles of an overview.
 
+mod cost;
 mod groups;
+mod log;
+mod safety;
 mod sources;
+mod step;
 mod steps;
+
+use std::cmp::Reverse;
 
 use fleet_core::health::Level;
 use fleet_site::protocol::{Acknowledged, Incident, IncidentAlert};
@@ -11,7 +17,10 @@ use crate::acknowledgements::CAUSES;
 use crate::shapes::Fleet;
 use crate::troubles::{Cause, NAMED, Subject};
 use crate::{Acknowledgements, Causes};
+use cost::Costs;
 use groups::{Group, Part};
+pub use log::IncidentLog;
+pub(crate) use safety::add_levels;
 
 /// Returns who has each trouble, and which of them belong to each incident.
 pub(crate) fn causes(fleet: &Fleet) -> Causes {
@@ -27,9 +36,9 @@ pub(crate) fn causes(fleet: &Fleet) -> Causes {
     causes
 }
 
-/// Returns the incidents: errors first, and those that people have seen last.
+/// Returns the incidents: the most costly first, and those that people have seen last.
 pub(crate) fn all(fleet: &Fleet, acknowledgements: &Acknowledgements) -> Vec<Incident> {
-    let troubles = sources::troubles(fleet);
+    let (troubles, costs) = (sources::troubles(fleet), Costs::of(fleet));
     let seen = |part: &Part<'_>| match fleet.findings {
         Some(_) => acknowledgements.of(&part.trouble.id, part.subjects.iter().map(|one| &*one.name)),
         // A leader of an earlier build tells only for how many an acknowledgement holds.
@@ -52,6 +61,7 @@ pub(crate) fn all(fleet: &Fleet, acknowledgements: &Acknowledgements) -> Vec<Inc
             .chain(group.parts.iter().map(alert))
             .collect();
         incident.steps = steps::of(group, fleet);
+        costs.add_to(&mut incident, group);
         // Who has seen another incident of one of these kinds is in that kind's entry too, and came later.
         let all_seen: Option<Vec<Acknowledged>> = group.parts.iter().map(seen).collect();
         incident.acknowledged = all_seen
@@ -61,7 +71,10 @@ pub(crate) fn all(fleet: &Fleet, acknowledgements: &Acknowledgements) -> Vec<Inc
         incident
     };
     let mut incidents: Vec<Incident> = groups::of(&troubles).iter().map(incident).collect();
-    incidents.sort_by_key(|incident| (incident.acknowledged.is_some(), rank(incident.level)));
+    incidents.sort_by_key(|it| {
+        let cost = Reverse((it.critical, it.held_robots, it.held_tasks));
+        (it.acknowledged.is_some(), cost, rank(it.level))
+    });
     incidents
 }
 

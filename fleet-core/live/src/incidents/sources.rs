@@ -4,13 +4,16 @@ use std::collections::BTreeMap;
 
 use fleet_core::health::Level;
 
-use crate::shapes::{Alert, Fleet};
-use crate::troubles::{Cause, DOUBTED, FALLEN, MANUAL, Subject, Trouble};
+use super::safety;
+use crate::shapes::{Alert, Check, Fleet};
+use crate::troubles::{Cause, DOUBTED, FALLEN, MANUAL, NO_BODY, Subject, Trouble};
 
 /// The check that has no data when a program sends no reports.
 const REPORT: &str = "report";
 /// The check that fails when a body does not carry what the fleet knows.
 const LOAD: &str = "load";
+/// The check that fails when a body program does not answer. Its pose is then missing too.
+const BODY_LINK: &str = "body-link";
 /// The checks that can fail because a body has fallen, has lost its place, or is in manual mode.
 const OF_BODY: [&str; 5] = ["pose", "availability", "navigation", "safety", "vehicle"];
 
@@ -20,7 +23,14 @@ pub(super) fn troubles(fleet: &Fleet) -> Vec<Trouble> {
         None => fleet.alerts.iter().map(of_earlier_build).collect(),
     };
     troubles.extend(of_update(fleet));
-    troubles.extend(of_health(fleet, &troubles));
+    let (causes, others): (Vec<_>, Vec<_>) = of_health(fleet, &troubles)
+        .into_iter()
+        .partition(|trouble| trouble.id == NO_BODY);
+    // A cause comes before what follows from it.
+    let mut troubles = [causes, troubles, others].concat();
+    if fleet.findings.is_some() {
+        safety::add_secured(fleet, &mut troubles);
+    }
     troubles.retain(|trouble| trouble.total > 0);
     troubles
 }
@@ -83,11 +93,18 @@ fn of_health(fleet: &Fleet, found: &[Trouble]) -> Vec<Trouble> {
     programs.sort_by_key(|program| !fleet.conditions.contains_key(&program.node));
     let mut troubles = BTreeMap::<String, Trouble>::new();
     for program in programs {
+        let is_link = |check: &&Check| check.name == BODY_LINK && check.level == Level::Error;
+        let lost_body = program.checks.iter().find(is_link);
         for check in &program.checks {
+            let lacks_body =
+                lost_body.is_some() && (check.name == BODY_LINK || OF_BODY.contains(&&*check.name));
+            let repeats =
+                lost_body.is_some_and(|link| link.name != check.name && link.message == check.message);
             let id = format!("check:{}:{}", check.name, check.level);
             let trouble = troubles.entry(id).or_insert_with_key(|id| {
                 let text = match check.name.as_str() {
                     REPORT => "Health reports have stopped".to_owned(),
+                    _ if id == NO_BODY => "Robots that have lost their body program".to_owned(),
                     name => format!("Check “{name}”"),
                 };
                 Trouble::new(id, check.level, &text, "program", Vec::new())
@@ -95,8 +112,11 @@ fn of_health(fleet: &Fleet, found: &[Trouble]) -> Vec<Trouble> {
             trouble.total += 1;
             trouble.subjects.push(Subject {
                 name: program.node.clone(),
-                detail: Some(check.message.clone()).filter(|message| !message.is_empty()),
-                cause: cause(&check.name, &program.node),
+                detail: (!check.message.is_empty() && !repeats).then(|| check.message.clone()),
+                cause: match lacks_body && fleet.findings.is_some() {
+                    true => Some(Cause::Robot(program.node.clone())),
+                    false => cause(&check.name, &program.node),
+                },
             });
         }
     }

@@ -1,14 +1,15 @@
 //! What a person does about an incident, in its order. A step that is done is no longer listed.
 
-use fleet_site::protocol::{HaltRecord, IncidentStep, StepOrder};
-use serde_json::{Value, json};
+use fleet_site::protocol::{HaltRecord, IncidentStep};
+use serde_json::json;
 
 use super::groups::Group;
+use super::safety::{self, protect};
+use super::step::{look_at_robot, look_at_task, step};
 use crate::shapes::{Fleet, Stranded};
-use crate::troubles::{Cause, DOUBTED, FALLEN, MANUAL, NAMED, TOO_NEAR};
+use crate::troubles::{Cause, DOUBTED, FALLEN, MANUAL, NAMED, NO_BODY, SECURED, TOO_NEAR};
 
-const STAND_UP: &str =
-    "Halt the robot, stand it up, and resume it. Without a halt, it goes on as soon as it stands.";
+const STAND_UP: &str = "Stand the robot up. It goes on when the halt has ended.";
 
 pub(super) fn of(group: &Group<'_>, fleet: &Fleet) -> Vec<IncidentStep> {
     match &group.cause {
@@ -25,25 +26,38 @@ pub(super) fn of(group: &Group<'_>, fleet: &Fleet) -> Vec<IncidentStep> {
 }
 
 fn of_robot(robot: &str, group: &Group<'_>, fleet: &Fleet) -> Vec<IncidentStep> {
+    if fleet.retired.iter().any(|retired| retired == robot) {
+        return protect(Some(robot), Vec::new(), fleet);
+    }
     let has = |id: &str| group.subjects(id).iter().any(|subject| subject.name == robot);
     let is_silent = has("silent") || !fleet.conditions.contains_key(robot);
     let may_move = fleet.findings.iter().any(|found| found.may_move.contains(robot));
-    let mut steps = vec![look_at_robot(
-        robot,
-        &match is_silent {
-            true => format!("Look at {robot}, and get it going if you can."),
-            false if has(FALLEN) => format!("Secure {robot} as its maker says, and look at its load."),
-            false if has(DOUBTED) => format!("Look where {robot} really is."),
-            false if has("empty") => format!("Bring {robot} to a charger."),
-            false => format!("Look at {robot}, and at what it carries."),
-        },
-    )];
+    let loads = Vec::from_iter(fleet.stranded.iter().filter(|load| load.robot == robot));
+    // What needs nobody on the floor comes first.
+    let mut remote = Vec::new();
+    let look = match is_silent {
+        true => format!("Look at {robot}, and get it going if you can."),
+        false if has(FALLEN) => format!("Secure {robot} as its maker says, and look at its load."),
+        false if has(DOUBTED) => format!("Look where {robot} really is."),
+        false if has("empty") => format!("Bring {robot} to a charger."),
+        false if has(NO_BODY) => {
+            let restart =
+                format!("Start the body program of {robot} again. If that does not help, go on below.");
+            remote.push(step(&restart, []));
+            format!("Look at {robot}, and at what it carries.")
+        }
+        false if loads.is_empty() => format!("Look at {robot}, and clear whatever is in its way."),
+        false => format!("Look at {robot}, and at what it carries."),
+    };
+    let can_drive = !is_silent && ![FALLEN, DOUBTED, "empty", NO_BODY, SECURED].into_iter().any(has);
+    let movable = loads.iter().filter(|load| can_drive && load.certain);
+    remote.extend(movable.take(NAMED).map(|load| send_away(load)));
+    let mut steps = vec![look_at_robot(robot, &look)];
     steps.extend(has(FALLEN).then(|| step(STAND_UP, [])));
     if has(DOUBTED) {
         steps.extend(end_doubts(&[robot]));
     }
-    let loads = Vec::from_iter(fleet.stranded.iter().filter(|load| load.robot == robot));
-    steps.extend(loads.iter().take(NAMED).map(|load| unload(load, is_silent)));
+    steps.extend(loads.iter().take(NAMED).map(|load| take_off(load)));
     if is_silent {
         steps.extend(free(robot, fleet, may_move));
     }
@@ -53,14 +67,7 @@ fn of_robot(robot: &str, group: &Group<'_>, fleet: &Fleet) -> Vec<IncidentStep> 
         .iter()
         .filter(|task| task.cause == own);
     let tasks = Vec::from_iter(tasks.map(|task| task.name.as_str()));
-    for task in tasks.iter().take(NAMED) {
-        let order = json!({ "tasks": [task] });
-        let text = format!("Give {task} to another robot, or cancel it.");
-        let mut hand_over = step(&text, [("reopen", order.clone()), ("cancel", order)]);
-        // Another robot would find nothing to pick up.
-        hand_over.waits = loads.iter().any(|load| load.task.as_deref() == Some(task));
-        steps.push(hand_over);
-    }
+    steps.extend(tasks.iter().take(NAMED).map(|task| hand_over(task, &loads)));
     if is_silent {
         let text = format!("If {robot} stays away, retire it.");
         let mut retire = step(&text, [("retire", json!({ "robot": robot }))]);
@@ -72,7 +79,21 @@ fn of_robot(robot: &str, group: &Group<'_>, fleet: &Fleet) -> Vec<IncidentStep> 
         let text = format!("Or let {robot} go on, if it can.");
         steps.push(step(&text, [("resume", json!({ "robots": [robot] }))]));
     }
-    steps
+    [remote, protect(Some(robot), steps, fleet)].concat()
+}
+
+fn hand_over(task: &str, loads: &[&Stranded]) -> IncidentStep {
+    let has_load = loads.iter().any(|load| load.task.as_deref() == Some(task));
+    let why = match has_load {
+        true => "",
+        false => " It is set to wait for a person when its robot is lost, even before it has begun.",
+    };
+    let order = json!({ "tasks": [task] });
+    let text = format!("Give {task} to another robot, or cancel it.{why}");
+    let mut step = step(&text, [("reopen", order.clone()), ("cancel", order)]);
+    // Another robot would find nothing to pick up.
+    step.waits = has_load;
+    step
 }
 
 /// The order names the robots, so that nobody confirms a doubt that they have not seen.
@@ -110,14 +131,26 @@ fn end_halts(robots: &[&str], fleet: &Fleet) -> Vec<IncidentStep> {
         );
         step(&text, [("resume", json!({ "halts": [halt.name] }))])
     };
-    let covers = |halt: &&HaltRecord| robots.iter().any(|robot| halt.covers(robot));
+    // A halt that protects a person ends as the last step of its own incident.
+    let covers = |halt: &&HaltRecord| {
+        safety::robot_of(halt).is_none() && robots.iter().any(|robot| halt.covers(robot))
+    };
     fleet.halts.iter().filter(covers).take(NAMED).map(end).collect()
 }
 
-fn unload(load: &Stranded, is_silent: bool) -> IncidentStep {
-    let order = json!({ "robot": load.robot, "task": load.task });
-    let mut orders = vec![("clear", order.clone())];
-    let mut text = match (&load.task, load.ended) {
+fn send_away(load: &Stranded) -> IncidentStep {
+    let of = load.task.as_deref().unwrap_or("finished tasks");
+    let text =
+        format!("Let the robot take the load of {of} to a place. To take it off by hand, go on below.");
+    step(
+        &text,
+        [("unload", json!({ "robot": load.robot, "task": load.task }))],
+    )
+}
+
+fn take_off(load: &Stranded) -> IncidentStep {
+    let mut orders = vec![("clear", json!({ "robot": load.robot, "task": load.task }))];
+    let text = match (&load.task, load.ended) {
         (Some(task), false) => {
             orders.push((
                 "clear",
@@ -128,10 +161,6 @@ fn unload(load: &Stranded, is_silent: bool) -> IncidentStep {
         (Some(task), true) => format!("Take the load of {task} off."),
         (None, _) => "Take off what finished tasks have left on it.".to_owned(),
     };
-    if !is_silent && load.certain {
-        orders.push(("unload", order));
-        text += " The robot can also take it to a place.";
-    }
     step(&text, orders)
 }
 
@@ -167,36 +196,33 @@ fn of_kind(id: &str, group: &Group<'_>, fleet: &Fleet) -> Vec<IncidentStep> {
         return Vec::new();
     };
     let say = |text: &str| step(text, []);
+    let at_first = |text: &str| protect(Some(first), vec![look_at_robot(first, text)], fleet);
+    let at_each = |text: &str, more: &[IncidentStep]| {
+        protect(None, [&[look_at_robot(first, text)][..], more].concat(), fleet)
+    };
     match id {
         "no-majority" | "silent-orchestrator" => {
-            vec![say("Start the silent orchestrators, or mend their links.")]
+            vec![say("Start the silent orchestrators, or repair their links.")]
         }
         "silent" => vec![look_at_robot(
             first,
             "So many at once point to the network: check its access points.",
         )],
-        "empty" => vec![look_at_robot(first, "Bring them to chargers.")],
-        FALLEN => vec![
-            look_at_robot(
-                first,
-                "Secure each robot as its maker says, and look at its load.",
-            ),
-            say(STAND_UP),
-        ],
+        "empty" => at_each("Bring them to chargers.", &[]),
+        NO_BODY => vec![say("Start the body programs again.")],
+        FALLEN => at_each(
+            "Secure each robot as its maker says, and look at its load.",
+            &[say(STAND_UP)],
+        ),
         DOUBTED => {
             let robots = Vec::from_iter(subjects.iter().map(|robot| robot.name.as_str()));
-            let mut steps = vec![look_at_robot(first, "Look where each robot really is.")];
-            steps.extend(end_doubts(&robots));
-            steps
+            at_each("Look where each robot really is.", &end_doubts(&robots))
         }
         MANUAL => vec![look_at_robot(
             first,
             "When the work by hand is over, switch back to automatic mode.",
         )],
-        TOO_NEAR => vec![look_at_robot(
-            first,
-            "Halt the robots, move them apart, and resume them.",
-        )],
+        TOO_NEAR => at_first("Move the robots apart."),
         "halted" => {
             let robots = Vec::from_iter(subjects.iter().map(|robot| robot.name.as_str()));
             // A leader of an earlier build lists no halts.
@@ -208,12 +234,9 @@ fn of_kind(id: &str, group: &Group<'_>, fleet: &Fleet) -> Vec<IncidentStep> {
                 [("resume", json!({ "robots": robots }))],
             )]
         }
-        "blocked" => vec![look_at_robot(first, "See what is in the way, and clear it.")],
-        "overrun" => vec![look_at_robot(
-            first,
-            "See what keeps the robot. Help it, or cancel its task.",
-        )],
-        "stranded" => vec![look_at_robot(first, "Look at each robot, and take its load off.")],
+        "blocked" => at_first("See what is in the way, and clear it."),
+        "overrun" => at_first("See what keeps the robot. Help it, or cancel its task."),
+        "stranded" => at_each("Look at each robot, and take its load off.", &[]),
         "needs-person" => vec![look_at_task(first, "Look at each task, and reopen or cancel it.")],
         "impossible" => vec![look_at_task(
             first,
@@ -233,27 +256,4 @@ fn of_kind(id: &str, group: &Group<'_>, fleet: &Fleet) -> Vec<IncidentStep> {
         ],
         _ => Vec::new(),
     }
-}
-
-fn step(text: &str, orders: impl IntoIterator<Item = (&'static str, Value)>) -> IncidentStep {
-    let order = |(verb, body): (&str, Value)| {
-        let mut order = StepOrder::default();
-        (order.verb, order.body) = (verb.to_owned(), body);
-        order
-    };
-    let mut step = IncidentStep::default();
-    (step.text, step.orders) = (text.to_owned(), orders.into_iter().map(order).collect());
-    step
-}
-
-fn look_at_robot(robot: &str, text: &str) -> IncidentStep {
-    let mut step = step(text, []);
-    step.robot = Some(robot.to_owned());
-    step
-}
-
-fn look_at_task(task: &str, text: &str) -> IncidentStep {
-    let mut step = step(text, []);
-    step.task = Some(task.to_owned());
-    step
 }

@@ -1,9 +1,9 @@
 use fleet_core::UtcTime;
-use fleet_site::protocol::Acknowledge;
+use fleet_site::protocol::{Acknowledge, IncidentStep};
 use serde_json::json;
 
 use super::*;
-use crate::shapes::{Check, Unwell};
+use crate::shapes::{Check, Floor, Unwell};
 use crate::troubles::{Findings, Trouble};
 use crate::{Answer, Query};
 
@@ -68,8 +68,8 @@ fn trouble_goes_to_the_robot_at_the_end_of_the_chain_and_a_ring_has_no_end() {
         lines(&two_dead_robots()),
         [
             "robot:a = silent 1, blocked 2, needs-person 1, unreachable 1, overdue 1, check:report:STALE 1",
-            "robot:b = silent 1",
             "blocked = blocked 2",
+            "robot:b = silent 1",
             "overdue = overdue 1",
         ]
     );
@@ -88,12 +88,15 @@ fn many_silent_robots_share_an_incident_unless_they_have_a_load() {
     assert_eq!(
         lines(&few),
         [
+            "silent = silent 29, unreachable 1",
             "robot:r0 = silent 1, stranded 1",
-            "silent = silent 29, unreachable 1"
         ]
     );
     let all_loaded = lines(&fleet(vec![silent, trouble("stranded", &robots)]));
-    assert_eq!(all_loaded[20..], ["silent = silent 10, stranded 10"]);
+    assert_eq!(
+        (all_loaded.len(), &*all_loaded[0]),
+        (21, "silent = silent 10, stranded 10")
+    );
 }
 
 #[test]
@@ -175,5 +178,118 @@ fn many_doubted_poses_share_one_order_and_their_halt_keeps_its_steps() {
         ["doubted-pose = doubted-pose 6", "halted = halted 6"]
     );
     let incidents = all(&fleet, &Acknowledgements::default());
-    assert_eq!(incidents[0].steps[2].orders[0].body, json!({ "robots": names }));
+    assert_eq!(incidents[0].steps[3].orders[0].body, json!({ "robots": names }));
+}
+
+#[test]
+fn a_lost_body_program_is_one_incident() {
+    let mut fleet = fleet(vec![trouble("needs-person", &[("box", "cart")])]);
+    let mut cart = failing("cart", "pose", Level::Error);
+    cart.checks
+        .extend(failing("cart", "body-link", Level::Error).checks);
+    fleet.health = Some(vec![cart]);
+    assert_eq!(
+        lines(&fleet),
+        ["robot:cart = check:body-link:ERROR 1, needs-person 1, check:pose:ERROR 1"]
+    );
+    let alerts = &all(&fleet, &Acknowledgements::default())[0].alerts;
+    assert_eq!((alerts[0].detail.is_some(), &alerts[2].detail), (true, &None));
+}
+
+/// A fleet under traffic control, in which `dead` is silent at the origin, and the others stand at these x.
+fn floor_with(others: &[(&str, f64)]) -> Fleet {
+    let mut fleet = fleet(vec![trouble("silent", &[("dead", "dead")])]);
+    for &(name, x) in [("dead", 0.0)].iter().chain(others) {
+        let (name, silence) = (name.to_owned(), (name == "dead").then_some(60));
+        let (activity, halt) = ("idle".to_owned(), "free".to_owned());
+        fleet
+            .robots
+            .push((name, Some([x, 0.0]), activity, silence, None, 0, None, halt));
+    }
+    fleet.floor = Some(Floor::default());
+    fleet
+}
+
+/// The orders of each step of the first incident, with a dash for a step that waits.
+fn orders(fleet: &Fleet) -> Vec<String> {
+    let step = |step: &IncidentStep| {
+        let orders = step
+            .orders
+            .iter()
+            .map(|order| format!("{} {}", order.verb, order.body));
+        format!(
+            "{}{}",
+            if step.waits { "-" } else { "" },
+            Vec::from_iter(orders).join(", ")
+        )
+    };
+    all(fleet, &Acknowledgements::default())[0]
+        .steps
+        .iter()
+        .map(step)
+        .collect()
+}
+
+#[test]
+fn work_on_the_floor_waits_until_the_robots_nearby_have_confirmed_their_halt() {
+    const RETIRE: &str = r#"retire {"robot":"dead"}"#;
+    let mut fleet = floor_with(&[("near", 5.0), ("far", 7.0)]);
+    let halt = r#"halt {"locked":true,"robots":["dead","near"],"why":"a person works at dead"}"#;
+    let close = r#"floor {"close":"around-dead","region":[-3.0,-3.0,3.0,3.0]}"#;
+    assert_eq!(
+        orders(&fleet),
+        [&format!("{halt}, {close}"), "-", &format!("-{RETIRE}"), "-"]
+    );
+
+    let record = json!({ "name": "h", "robots": ["dead", "near"], "why": "a person works at dead" });
+    fleet.halts = vec![serde_json::from_value(record).unwrap()];
+    fleet.floor.as_mut().unwrap().closures = vec![("around-dead".to_owned(), [-3.0, -3.0, 3.0, 3.0])];
+    fleet.robots[1].7 = "halting".to_owned();
+    let end = r#"floor {"open":"around-dead"}, resume {"halts":["h"]}"#;
+    assert_eq!(orders(&fleet), ["-", "-", &format!("-{RETIRE}"), end]);
+
+    // A robot may pass beside the closed area, but one that has slipped in must be halted too.
+    (fleet.robots[1].7, fleet.robots[2].1) = ("halted".to_owned(), Some([4.0, 0.0]));
+    assert_eq!(orders(&fleet), ["", RETIRE, end]);
+    fleet.robots[2].1 = Some([2.0, 0.0]);
+    assert!(orders(&fleet)[0].contains(r#""robots":["far"]"#));
+
+    // The incident outlasts its cause, so that nobody forgets the halt.
+    fleet.findings.as_mut().unwrap().troubles = vec![trouble("halted", &[("near", "near")])];
+    fleet.retired = vec!["dead".to_owned()];
+    assert_eq!(lines(&fleet), ["robot:dead = secured 1, halted 1"]);
+    assert_eq!(orders(&fleet), [end]);
+}
+
+#[test]
+fn an_incident_that_holds_up_most_of_the_work_comes_before_an_error() {
+    let mut fleet = floor_with(&[("a", 9.0), ("b", 12.0)]);
+    fleet.health = Some(vec![failing("a", "lidar", Level::Error)]);
+    let behind = trouble("unreachable", &[("t1", "dead"), ("t2", "dead")]);
+    fleet.findings.as_mut().unwrap().troubles.push(behind);
+    for (active, is_critical) in [(3, true), (4, false)] {
+        fleet.active = active;
+        let first = &all(&fleet, &Acknowledgements::default())[0];
+        assert_eq!(
+            (&*first.id, first.critical, first.held_robots, first.held_tasks),
+            ("robot:dead", is_critical, 1, 2)
+        );
+    }
+}
+
+#[test]
+fn the_history_has_an_incident_from_its_first_look_unless_it_only_flickers() {
+    let (incidents, mut log) = (
+        all(&floor_with(&[]), &Acknowledgements::default()),
+        IncidentLog::default(),
+    );
+    let mut told = Vec::new();
+    for (second, is_there) in (0..).zip([true, false, true, true, true, false]) {
+        let events = log.look(
+            if is_there { &incidents } else { &[] },
+            UtcTime::from_secs(second),
+        );
+        told.extend(events.into_iter().map(|event| (event.action.unwrap(), event.at)));
+    }
+    assert_eq!(told, [("began".to_owned(), 2.0), ("ended".to_owned(), 5.0)]);
 }

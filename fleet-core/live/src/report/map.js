@@ -1,7 +1,7 @@
 // The map: where the robots and the open tasks are at the moment shown.
 
 const area = mapArea();
-const wallsLeft = () => area.left;
+const wallsCorner = () => [area.left, area.top];
 const counters = {};
 
 function mapArea() {

@@ -21,5 +21,5 @@ function startRooms() {
   $("rooms").checked = true;
   $("rooms").addEventListener("change", changed);
   const end = roomRecord.until === null ? "" : `, recorded until ${clock(roomRecord.until)}`;
-  $("priority-legend").append(legendItem("travel", "box", `Granted room${end}`));
+  $("priority-legend").append(legendItem("travel", "box", `Reserved area${end}`));
 }

@@ -96,7 +96,7 @@ impl View<'_> {
             trouble("blocked", Level::Warn, "Blocked robots", |it| {
                 matches!(it, Condition::Blocked(_))
             }),
-            trouble("overrun", Level::Warn, "Robots that do not get on", |it| {
+            trouble("overrun", Level::Warn, "Robots that make no progress", |it| {
                 // Work without a service time has no plan that it could overrun.
                 matches!(it, Condition::Overdue(it) if it.by() >= OVERRUN && it.planned_work() != Some(Duration::ZERO))
             }),
@@ -129,6 +129,10 @@ impl View<'_> {
         let is_cut_off =
             |record: &TaskRecord| !record.state.phase.is_owned() && self.node.is_cut_off(record.task.id());
         let conditions = BTreeMap::from_iter(conditions.iter().map(|(robot, condition)| (*robot, condition)));
+        let impossible = self.impossible(active);
+        // A task that no robot could do does not wait for the way to open.
+        let hopeless = BTreeSet::from_iter(impossible.iter().map(|record| record.task.id()));
+        let is_cut_off = |record: &TaskRecord| is_cut_off(record) && !hopeless.contains(&record.task.id());
         let cause = |record: &TaskRecord| match owner(record) {
             Some(robot) => Some(self.robot_cause(holding_up(robot, conditions.get(&robot).copied()))),
             // To ask why any other task waits would take a pass over all robots.
@@ -153,11 +157,7 @@ impl View<'_> {
             |is: &dyn Fn(&TaskRecord) -> bool| active.iter().copied().filter(|record| is(record)).collect();
         let is_late = |record: &TaskRecord| record.task.due().is_some_and(|due| due < self.utc);
         [
-            trouble(
-                "impossible",
-                "No robot has what these tasks need",
-                self.impossible(active),
-            ),
+            trouble("impossible", "No robot has what these tasks need", impossible),
             trouble(
                 "unreachable",
                 "No robot can reach these tasks",

@@ -53,7 +53,7 @@ impl View<'_> {
             (
                 TOO_NEAR,
                 Level::Warn,
-                "Robots whose rooms overlap",
+                "Robots whose reserved areas overlap",
                 near.collect(),
             ),
         ]

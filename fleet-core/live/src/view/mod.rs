@@ -4,6 +4,7 @@ mod alerts;
 mod bodies;
 mod floor;
 mod halts;
+mod progress;
 pub(crate) mod resources;
 mod robots;
 mod rollout;

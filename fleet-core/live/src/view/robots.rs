@@ -7,6 +7,7 @@ use fleet_core::membership::Member;
 use fleet_core::{Condition, RobotId};
 
 use super::View;
+use super::progress::{load_after, stops_done};
 use crate::shapes::{Robot, RobotRow, position, rounded};
 
 impl View<'_> {
@@ -68,12 +69,22 @@ impl View<'_> {
             .iter()
             .filter(|ability| ability.robot().is_none());
         let owned = self.node.records().filter(|record| owner(record) == Some(id));
+        let load = |record: &TaskRecord| {
+            let load = load_after(&record.task, stops_done(record)).amounts();
+            (!load.is_empty()).then(|| (self.names.task(record.task.id()), load))
+        };
+        let owned = Vec::from_iter(owned);
         Some(Robot {
+            load_capacity: robot.capacity().amounts(),
+            loads: owned.iter().copied().filter_map(load).collect(),
             name: self.names.robot(id),
             at: position(robot.pose().place),
             speed: robot.speed(),
             abilities: abilities.map(|ability| ability.as_str().to_owned()).collect(),
-            tasks: owned.map(|record| self.names.task(record.task.id())).collect(),
+            tasks: owned
+                .iter()
+                .map(|record| self.names.task(record.task.id()))
+                .collect(),
             silence: self.silence(member),
             software: self.software(id),
             ..Robot::default()

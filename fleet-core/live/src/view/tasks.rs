@@ -3,9 +3,11 @@
 use std::cmp::Reverse;
 
 use fleet_core::ledger::TaskRecord;
-use fleet_core::{Phase, RobotId, Stop, TaskId, UtcTime, Waiting};
+use fleet_core::{Load, Phase, RobotId, Stop, TaskId, UtcTime, Waiting};
+use fleet_site::protocol::BidRates;
 
 use super::View;
+use super::progress::{load_after, stops_done};
 use super::robots::owner;
 use crate::TaskFilter;
 use crate::history::Auction;
@@ -39,7 +41,7 @@ impl View<'_> {
                 && filter
                     .priority
                     .is_none_or(|wanted| wanted == record.task.priority())
-                && (text.is_empty() || self.mentions(record, &text))
+                && (text.is_empty() || self.mentions(record, &text) || visits(record, &filter.places))
         };
         let found: Vec<&TaskRecord> = self.node.records().filter(fits).collect();
         let (total, pages) = (found.len(), found.len().div_ceil(PAGE).max(1));
@@ -86,7 +88,12 @@ impl View<'_> {
             },
             to: task.stops().last().and_then(|last| position(last.place)),
             end: None,
-            waits: waits.map(|why| self.describe(&why)),
+            waits: waits.map(|why| match why {
+                Waiting::NoRobot(_) | Waiting::Unreachable { .. } => self
+                    .lasting_obstacle(&record.task)
+                    .unwrap_or_else(|| self.describe(&why)),
+                _ => self.describe(&why),
+            }),
             failure,
             auction: self.auction(record).map(|auction| auction.brief(self.names)),
         }
@@ -100,6 +107,7 @@ impl View<'_> {
             at: position(stop.place),
             service: stop.service.as_secs_f64(),
             done: k < stops_done(record),
+            load: stop.load.amounts(),
             action: task.action(k).map(ToString::to_string),
             result: results
                 .iter()
@@ -121,9 +129,13 @@ impl View<'_> {
             Some(_) => false,
         };
         let robot = owner(record).filter(is_next).and_then(|robot| self.member(robot));
+        let auction = self.auction(record);
+        let opened = auction.map_or(self.utc, |auction| auction.opened);
+        let rates = BidRates::of(self.node, task.id(), opened)?;
         Some(Task {
+            rates: Some(rates),
             row: TaskRow {
-                auction: self.auction(record).map(|auction| auction.full(self.names)),
+                auction: auction.map(|auction| auction.full(self.names, &rates)),
                 ..self.row(record)
             },
             at: robot.and_then(|member| position(member.robot().pose().place)),
@@ -141,6 +153,34 @@ impl View<'_> {
         })
     }
 
+    /// Says why no living robot could do `task`, even if the way were free.
+    fn lasting_obstacle(&self, task: &fleet_core::Task) -> Option<String> {
+        let living = self.node.members().filter(|member| member.is_alive());
+        let mut able = living.map(|member| member.robot()).peekable();
+        let lacked = able.peek()?.lacks(task.needs());
+        let able = able.filter(|robot| robot.lacks(task.needs()).is_none());
+        let capacities = Vec::from_iter(able.map(|robot| robot.capacity()));
+        let Some(largest) = capacities.iter().copied().reduce(|a, b| Load::max(&a, &b)) else {
+            // The node's own sentence names each robot's reason, unless the way is closed too.
+            let is_cut_off = self.node.is_cut_off(task.id());
+            let plain = lacked.filter(|need| is_cut_off && need.robot().is_none())?;
+            return Some(format!(
+                "no robot has all that it needs, such as {}",
+                plain.as_str()
+            ));
+        };
+        if capacities.iter().any(|capacity| task.fits(capacity)) {
+            return None;
+        }
+        let loads = (1..=task.stops().len()).map(|stops| load_after(task, stops));
+        let heaviest = loads.fold(Load::default(), |a, b| Load::max(&a, &b));
+        Some(format!(
+            "no robot can carry that much: its load is {}, and the largest capacity is {}",
+            amounts(heaviest),
+            amounts(largest)
+        ))
+    }
+
     fn describe(&self, why: &Waiting) -> String {
         let names = self.names;
         why.describe_with(&|id| names.of_node(id.as_u128()), &|id| {
@@ -153,11 +193,15 @@ impl View<'_> {
     }
 }
 
-fn stops_done(record: &TaskRecord) -> usize {
-    match record.state.phase {
-        Phase::Running(stops) => stops as usize,
-        Phase::Done => record.task.stops().len(),
-        _ => 0,
+fn visits(record: &TaskRecord, places: &[[i64; 2]]) -> bool {
+    let mut stops = record.task.stops().iter().filter_map(|stop| position(stop.place));
+    !places.is_empty() && stops.any(|at| places.contains(&at.map(|metres| (metres * 100.0).round() as i64)))
+}
+
+fn amounts(load: Load) -> String {
+    match Vec::from_iter(load.amounts().iter().map(f64::to_string)) {
+        none if none.is_empty() => "0".to_owned(),
+        some => some.join(" / "),
     }
 }
 

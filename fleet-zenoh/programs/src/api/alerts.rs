@@ -13,7 +13,7 @@ use super::request::Call;
 /// What needs a person now.
 #[derive(Serialize, JsonSchema)]
 pub(super) struct IncidentList {
-    /// Errors come first, and those that people have acknowledged last.
+    /// The most costly ones come first, and those that people have acknowledged last.
     incidents: Vec<Incident>,
 }
 

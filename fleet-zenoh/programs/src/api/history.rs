@@ -1,4 +1,4 @@
-//! The history of tasks: as pages of JSON, or as one file for a spreadsheet.
+//! The history of tasks and of the site: as pages of JSON, or as one file for a spreadsheet.
 
 use std::sync::Arc;
 
@@ -11,10 +11,10 @@ use schemars::JsonSchema;
 use serde::Deserialize;
 use serde_json::json;
 
+use super::JSON;
 use super::refusal::failure;
 use super::request::Call;
-use super::{JSON, csv};
-use crate::feed::{Feed, Search, Stored};
+use crate::feed::{Feed, Kinds, Search, Stored};
 use crate::names::{self, NameError};
 
 /// The most events in one file.
@@ -30,6 +30,10 @@ pub(super) struct HistoryFilter {
     since: Option<String>,
     /// Only before this moment.
     until: Option<String>,
+    /// Only these kinds, or `all`. Without any: all kinds but `site` and `incident`.
+    #[serde(default)]
+    #[schemars(extend("items" = { "type": "string", "enum": ([&[Kinds::ALL][..], TaskEvent::KINDS].concat()) }))]
+    what: Vec<String>,
 }
 
 #[derive(Deserialize, JsonSchema)]
@@ -41,6 +45,9 @@ pub(super) struct HistoryQuery {
     /// The most events in the answer; 1,000 by default.
     #[schemars(range(min = 1, max = TASKS))]
     limit: Option<usize>,
+    /// Whether the answer has the newest events that match, and not the oldest. It then has no `next`.
+    #[serde(default)]
+    newest: bool,
 }
 
 /// Events, oldest first.
@@ -53,8 +60,17 @@ pub(super) struct History {
 }
 
 pub(super) async fn page(feed: Feed, call: Call) -> Result<Response, Failure> {
-    let HistoryQuery { filter, after, limit } = call.query()?;
+    let HistoryQuery {
+        filter,
+        after,
+        limit,
+        newest,
+    } = call.query()?;
     let (mut search, limit) = (filter.search()?, limit.unwrap_or(TASKS));
+    if newest {
+        (search.is_newest, search.limit) = (true, limit);
+        return Ok(answer(&find(feed, search).await?, None));
+    }
     // Many events can have the same time, so a page says how many of its last time were given.
     let read = |text: &str| {
         let (at, given) = text.split_once('_')?;
@@ -73,8 +89,12 @@ pub(super) async fn page(feed: Feed, call: Call) -> Result<Response, Failure> {
         let equals = events.iter().filter(|event| event.at == last.at);
         format!("{}_{}", last.at, equals.count())
     });
-    let events = Vec::from_iter(events.iter().skip(given).map(|event| &***event));
-    Ok(([JSON], json!({ "events": events, "next": next }).to_string()).into_response())
+    Ok(answer(events.get(given..).unwrap_or_default(), next.as_deref()))
+}
+
+fn answer(events: &[Arc<Stored>], next: Option<&str>) -> Response {
+    let events = Vec::from_iter(events.iter().map(|event| &***event));
+    ([JSON], json!({ "events": events, "next": next }).to_string()).into_response()
 }
 
 pub(super) async fn file(feed: Feed, call: Call) -> Result<Response, Failure> {
@@ -88,7 +108,9 @@ pub(super) async fn file(feed: Feed, call: Call) -> Result<Response, Failure> {
         (JSON.0, "text/csv; charset=utf-8"),
         ("content-disposition", "attachment; filename=\"history.csv\""),
     ];
-    let table = tokio::task::spawn_blocking(move || csv::table(&events)).await;
+    let table =
+        tokio::task::spawn_blocking(move || fleet_live::history_csv(events.iter().map(|event| &***event)))
+            .await;
     Ok((headers, table.map_err(broken)?).into_response())
 }
 
@@ -130,7 +152,9 @@ impl HistoryFilter {
             robot: spellings("robot", self.robot.as_deref().map(names::id))?,
             since: moment("since", self.since, f64::MIN)?,
             until: moment("until", self.until, f64::MAX)?,
+            kinds: Kinds::new(self.what).map_err(|wrong| Failure::new(StatusCode::CONFLICT, wrong))?,
             limit: ROWS + 1,
+            is_newest: false,
         })
     }
 }

@@ -4,7 +4,6 @@
 
 mod alerts;
 mod check;
-mod csv;
 mod events;
 mod history;
 mod openapi;

@@ -2,7 +2,7 @@
 
 use comfy_table::{Table, TableStyle};
 use fleet_site::protocol::{
-    Bid, Declined, Explanation, Label, Link, OwnTerm, Question, Received, RefusedTask, RobotState,
+    Bid, BidPart, Declined, Explanation, Label, Link, OwnTerm, Question, Received, RefusedTask, RobotState,
     RobotStatus, Status, Stop, StrandedLoad, Task, TaskState, to_json,
 };
 use serde::Serialize;
@@ -323,11 +323,16 @@ fn link(link: &Link) -> String {
 
 /// What a bid is made of.
 pub(super) fn terms(bid: &Bid) -> String {
-    let mut terms = Vec::from_iter(
-        bid.terms
-            .iter()
-            .map(|(name, value)| format!("{name} {}", plain(value))),
-    );
+    let part = |part: &BidPart| format!("{} ({})", part.words, plain(&part.points));
+    let mut terms = Vec::from_iter(bid.parts.iter().map(part));
+    // An estimate has no parts, and neither has the answer of an earlier build.
+    if terms.is_empty() {
+        terms.extend(
+            bid.terms
+                .iter()
+                .map(|(name, value)| format!("{name} {}", plain(value))),
+        );
+    }
     terms.extend(bid.detour.map(|metres| format!("with a detour of {metres} m")));
     terms.extend(bid.queue.map(|seconds| format!("with a queue of {seconds} s")));
     terms.extend(bid.own.as_ref().map(own_term));

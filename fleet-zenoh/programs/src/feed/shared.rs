@@ -65,7 +65,7 @@ impl Feed {
         }
     }
 
-    /// Takes the event of an order. Never blocks.
+    /// Takes an event that the node does not know of, such as that of an order. Never blocks.
     pub(crate) fn note_order(&self, event: TaskEvent) {
         self.send(Seen::Order(Box::new(event)));
     }
@@ -129,7 +129,7 @@ impl Feed {
         self.0.searching.clone().lock_owned().await
     }
 
-    /// Returns the oldest events that are wanted, also from the archive.
+    /// Returns the events that are wanted, also from the archive.
     pub(crate) fn search(&self, search: &Search) -> Result<Vec<Arc<Stored>>, String> {
         // The recent ones come first, since events only move from there to the archive.
         let recent = self.log().find_recent(|event| search.wants(event));

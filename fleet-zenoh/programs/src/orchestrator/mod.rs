@@ -269,7 +269,7 @@ impl Orchestrator<'_> {
     ) -> bool {
         let (handle, name, entries) = (node.runner.handle(), names::node(self.id), node.entries);
         let (mut calendar, mut is_ready) = (Calendar::default(), false);
-        let mut alerts = alerts::Keeper::new(self.monitoring.board());
+        let mut alerts = alerts::Keeper::new(self.monitoring.board(), self.feeds.history.clone());
         let mut bodies = bodies::BodyLog::new();
         let mut retired = retired::Keeper::new();
         while !stop.load(Ordering::Relaxed) && !handle.is_stopped() {

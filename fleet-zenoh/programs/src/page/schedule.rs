@@ -1,11 +1,11 @@
 //! The schedule of a robot. Heartbeats do not carry it, so the orchestrator asks the robots whose tasks a page shows.
-//! The same key serves the robot's reason for a task, so that the access rules of earlier builds let it pass.
+//! The same key serves the robot's top speed and its reason for a task, so that the access rules of earlier builds let these pass.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
-use fleet_core::{Event, RobotId, TaskId, Turn};
+use fleet_core::{Event, Robot, RobotId, TaskId, Turn};
 use fleet_live::{Reason, Reasons, Visit};
 use fleet_site::protocol::to_json;
 use fleet_zenoh::{FleetId, Handle};
@@ -19,6 +19,9 @@ const NODE: Duration = Duration::from_secs(1);
 const REFRESH: Duration = Duration::from_secs(5);
 /// An older schedule is dropped.
 const STALE: Duration = Duration::from_secs(15);
+
+/// The question for the top speed.
+const TOP_SPEED: &str = "top speed";
 
 /// Why this robot has its tasks. Only the node's thread locks it.
 #[derive(Clone, Default)]
@@ -43,11 +46,15 @@ impl ScheduleServer {
     pub(crate) fn start(
         session: &Session,
         fleet: &FleetId,
-        robot: RobotId,
+        robot: &Robot,
         node: Handle,
         reasons: SharedReasons,
     ) -> Result<Self, String> {
+        let (robot, top_speed) = (robot.id(), robot.speed());
         let answer = move |question: &[u8]| {
+            if serde_json::from_slice::<&str>(question).is_ok_and(|asked| asked == TOP_SPEED) {
+                return Some(top_speed.into());
+            }
             let (task, reasons) = (serde_json::from_slice::<TaskId>(question).ok(), reasons.clone());
             let answer = node.ask(move |turn| match task {
                 Some(task) => to_json(&reasons.lock().of(task, turn.node, turn.travel)),
@@ -102,6 +109,11 @@ impl Schedules {
 
 pub(super) fn ask(peers: &Peers, robot: RobotId) -> Option<Vec<Visit>> {
     peers.ask(&format!("schedule/{robot}"), &())
+}
+
+/// `None` also if the robot is of an earlier build, which answers with its schedule.
+pub(super) fn ask_top_speed(peers: &Peers, robot: RobotId) -> Option<f64> {
+    peers.ask(&format!("schedule/{robot}"), &TOP_SPEED)
 }
 
 /// `None` also if the robot is of an earlier build, which answers with its schedule.

@@ -118,9 +118,13 @@ impl Views {
         let robot = view.responsive_robot().and_then(|name| Shown.robot_id(name));
         if let Some(visits) = robot.and_then(|robot| schedule::ask(&self.peers, robot)) {
             view.add_schedule(&visits, &Shown);
+            view.add_top_speed(robot.and_then(|robot| schedule::ask_top_speed(&self.peers, robot)));
         }
         if let Some(reason) = self.reason(query, &view) {
             view.add_reason(&reason);
+        }
+        if let Some(map) = &self.map {
+            view.add_levels(map);
         }
         Ok(view)
     }

@@ -6,7 +6,7 @@ use fleet_core::store::WriteError;
 use fleet_core::{NodeId, RobotId, SubmitError, TaskId};
 use fleet_files::moment::{Calendar, TimeZone};
 use fleet_files::recurrence::Timestamp;
-use fleet_site::protocol::Verb;
+use fleet_site::protocol::{TaskEvent, Verb};
 use fleet_site::traffic::SiteRules;
 use fleet_zenoh::site::shared::disk::{DiskTrouble, DiskWatch};
 use fleet_zenoh::{Answer, FleetId, Handle, Turn};
@@ -15,12 +15,13 @@ use serde_json::Value;
 use zenoh::query::Query;
 
 use super::audit::Scribe;
+use super::history;
 use crate::ask::{self, Refusal};
 use crate::feed::Feed;
 use crate::health::Board;
 use crate::links::Neighbours;
 use crate::site::Site;
-use crate::{Wrong, names, say};
+use crate::{Wrong, names, node, say};
 
 /// How long the node may take to answer.
 const NODE: Duration = Duration::from_secs(2);
@@ -144,7 +145,12 @@ impl Context {
         match edit.inspect_err(|wrong| note(Err(&wrong.to_string())))? {
             Edit::Done(answer) => return Ok(answer),
             Edit::Delayed(why) => return Err(Refusal::for_now(why)),
-            Edit::Begun => note(Ok(what)),
+            Edit::Begun => {
+                note(Ok(what));
+                if let Some(event) = TaskEvent::of_edit(node::utc(), caller, verb, what) {
+                    history::note_site(self, &event.at.to_string(), event);
+                }
+            }
             Edit::Storing => {}
         }
         Err(Refusal::for_now(match verb {

@@ -1,7 +1,7 @@
-//! Puts the orders of people into the history of their tasks.
+//! Puts the orders of people into the history: those about tasks into the stories of these, and the others as events of the site.
 
 use fleet_core::UtcTime;
-use fleet_site::protocol::{ChangeTask, TaskEvent, Verb, to_json};
+use fleet_site::protocol::{ChangeFloor, ChangeTask, TaskEvent, Verb, to_json};
 use zenoh::query::Query;
 
 use super::audit::Outcome;
@@ -9,17 +9,47 @@ use super::context::Context;
 use crate::feed::event_id;
 use crate::{ask, names};
 
+/// Each orchestrator may carry an order out, and their events must have the same id.
+fn order_key(query: &Query, came: UtcTime) -> String {
+    ask::order_id(query).map_or_else(|| (came.as_micros() / 1_000_000).to_string(), str::to_owned)
+}
+
+/// Notes an `event` of the site. `order` tells it from the events of other orders with the same words.
+pub(super) fn note_site(context: &Context, order: &str, mut event: TaskEvent) {
+    event.id = event_id(&format!("site {:?} {:?} {order}", event.action, event.by));
+    for text in [&mut event.robot, &mut event.reason].into_iter().flatten() {
+        *text = names::readable(text);
+    }
+    if let Some(history) = &context.history {
+        history.note_order(event);
+    }
+}
+
+/// Notes an order about the floor that was carried out.
+pub(super) fn note_floor(context: &Context, query: &Query, came: UtcTime, caller: &str, order: &ChangeFloor) {
+    let robot = order.remove.as_deref();
+    let event = TaskEvent::of_site(came, caller, Verb::Floor.name(), robot, order.words());
+    note_site(
+        context,
+        &format!("{} {}", order.words(), order_key(query, came)),
+        event,
+    );
+}
+
 /// Notes an order that has had this `outcome`. It gets the time at which it `came`, so that it stands before its effects.
 pub(super) fn note(context: &Context, query: &Query, came: UtcTime, outcome: &Outcome) {
     let (Some(history), Some((verb, caller))) = (&context.history, Verb::of(query.key_expr().as_str()))
     else {
         return;
     };
-    // Each orchestrator may carry the order out, and their events must have the same id.
-    let order = match (verb, ask::order_id(query)) {
-        (Verb::Submit | Verb::Cancel, _) => String::new(),
-        (_, Some(id)) => id.to_owned(),
-        (_, None) => (came.as_micros() / 1_000_000).to_string(),
+    let order = match verb {
+        Verb::Submit | Verb::Cancel => String::new(),
+        _ => order_key(query, came),
+    };
+    let of_site = |robots: &[String], words| {
+        let robot = robots.first().filter(|_| robots.len() == 1).map(String::as_str);
+        let event = TaskEvent::of_site(came, caller, verb.name(), robot, words);
+        note_site(context, &format!("{robots:?} {order}"), event);
     };
     let note = |task: &str, robot: Option<&str>, reason: Option<String>| {
         let mut event = TaskEvent::default();
@@ -36,7 +66,15 @@ pub(super) fn note(context: &Context, query: &Query, came: UtcTime, outcome: &Ou
         Outcome::Submitted(answer) => note_all(&answer.accepted[answer.ended.as_ref().map_or(0, Vec::len)..]),
         Outcome::Cancelled(answer) => note_all(&answer.cancelled),
         Outcome::Reopened(answer) => note_all(&answer.reopened),
-        Outcome::Paused(answer) => note_all(&answer.tasks),
+        Outcome::Paused(answer) => {
+            note_all(&answer.tasks);
+            if let Some(words) = answer.words_of_halts() {
+                of_site(&answer.robots, words);
+            }
+        }
+        Outcome::Drained(answer) => of_site(&answer.robots, answer.words()),
+        Outcome::Freed(answer) => of_site(std::slice::from_ref(&answer.robot), answer.words()),
+        Outcome::PoseConfirmed(answer) => of_site(&answer.robots, answer.words()),
         Outcome::Changed(answer) => {
             let task = to_json(&answer.changed);
             let set = ChangeTask::KEYS.iter().filter(|key| !task[key].is_null());

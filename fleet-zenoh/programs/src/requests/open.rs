@@ -12,7 +12,7 @@ use zenoh::query::Query;
 
 use super::answers::{self, Said};
 use super::audit::reply;
-use super::context::{Context, deadline, wait};
+use super::context::{Context, deadline, parse, wait};
 use super::translate::Given;
 use super::{application, history, traffic};
 use crate::ask::{REPEATED, Refusal};
@@ -200,6 +200,9 @@ impl Open {
     fn note(&self, context: &Context, said: &Said) {
         let (audit, query, given) = (&context.audit_writer, &self.query, &self.given);
         if given.verb == Verb::Floor {
+            if let (None, Ok(order)) = (&said.refusal, parse(&given.json)) {
+                history::note_floor(context, query, self.came, &given.caller, &order);
+            }
             return traffic::note(context, &given.caller, &given.json, said.refusal.clone());
         }
         if let Some(answer) = &said.answer {

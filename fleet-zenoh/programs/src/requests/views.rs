@@ -3,8 +3,8 @@
 use fleet_core::ledger::TaskRecord;
 use fleet_core::{Condition, TaskId, UtcTime, Waiting};
 use fleet_site::protocol::{
-    Award, Declined, Explain, Explanation, GetStatus, List, Moment, Status, StopResult, StrandedLoad, TASKS,
-    TaskPage, TaskState, to_json,
+    Award, BidRates, Declined, Explain, Explanation, GetStatus, List, Moment, Status, StopResult,
+    StrandedLoad, TASKS, TaskPage, TaskState, to_json,
 };
 use fleet_site::retirement::Roster;
 use fleet_site::tasks::Context as _;
@@ -137,9 +137,14 @@ pub(super) fn explain(
         declined,
     }) = auctions.get(task)
     {
-        answer.award = award
-            .as_ref()
-            .map(|award| Award::of(award).with_holdups(holdups).with_own_prices(prices));
+        if let Some(award) = award {
+            let opened = award.opened;
+            let described = match context.ask(move |turn| BidRates::of(turn.node, task, opened))? {
+                Some(rates) => Award::with_parts(award, &rates),
+                None => Award::of(award),
+            };
+            answer.award = Some(described.with_holdups(holdups).with_own_prices(prices));
+        }
         answer.unsold = (!declined.is_empty()).then(|| declined.iter().map(Declined::of).collect());
     }
     Ok(answer)

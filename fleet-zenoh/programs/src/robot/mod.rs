@@ -179,7 +179,13 @@ fn take_part<B: Body>(
         .map(|topics| topics.start(&session, node.clone(), monitoring.state()))
         .transpose()?;
     let mut current = Announcer::new(&session, &settings.fleet, id)?;
-    let _schedule = ScheduleServer::start(&session, &settings.fleet, id, node.clone(), reasons)?;
+    let _schedule = ScheduleServer::start(
+        &session,
+        &settings.fleet,
+        &settings.as_robot()?,
+        node.clone(),
+        reasons,
+    )?;
     log.process("up");
     // The node also starts without an answer. Without an address, none will ever come.
     let link = &settings.link;

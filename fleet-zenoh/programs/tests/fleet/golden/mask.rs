@@ -9,6 +9,8 @@ const NUMBERS: &str = "submitted opened closed now heard round_trip longest jitt
                        frames_dropped arrive end issued expires cost second terms bids request turn_in headings";
 /// Keys whose values vary altogether.
 const VALUES: &str = "servers token frames_dropped_by";
+/// Keys that were added after the recording. Readers skip keys that they do not know, and other tests check these.
+const ADDED: &str = "parts rates top_speed load_capacity";
 /// The one check of health that does not depend on the machine.
 const CHECK: &str = "lidar";
 
@@ -50,6 +52,7 @@ fn mask(value: &mut Value, varies: bool) {
             {
                 fields.remove("name");
             }
+            fields.retain(|key, _| !has(ADDED, key));
             let is_user = fields.contains_key("watched");
             for (key, field) in fields {
                 match (key.as_str(), &mut *field) {

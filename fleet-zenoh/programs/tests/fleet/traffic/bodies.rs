@@ -212,7 +212,7 @@ fn a_new_localisation_or_one_order_ends_a_doubt() {
     let incidents = site.until_incidents(&[("robot:b", "doubted-pose")]);
     let said = err(&site.fleet.ctl(&["confirm-pose", "b", "a"]));
     assert!(said.contains("names a, which reports no doubted pose"), "{said}");
-    let order = &incidents[0]["steps"][2]["orders"][0];
+    let order = &incidents[0]["steps"][3]["orders"][0];
     let path = format!("orders/{}", order["verb"].as_str().unwrap());
     let confirm = || {
         site.http

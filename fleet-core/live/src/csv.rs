@@ -1,16 +1,14 @@
 //! Events as a table for spreadsheets.
 
-use std::sync::Arc;
-
 use fleet_core::limits::LOAD_DIMENSIONS;
 use fleet_files::recurrence::Timestamp;
-
-use crate::feed::Stored;
+use fleet_site::protocol::TaskEvent;
 
 /// With the byte order mark, Excel reads the file as UTF-8.
 const HEADER: &str = "\u{feff}time,task,what,robot,by,action,site,level,reason,result,stop,x,y,load,load_2,load_3,load_4,id\r\n";
 
-pub(super) fn table(events: &[Arc<Stored>]) -> String {
+/// Returns `events` as a CSV file, in which no spreadsheet takes a text for a formula.
+pub fn history_csv<'a>(events: impl IntoIterator<Item = &'a TaskEvent>) -> String {
     let mut table = HEADER.to_owned();
     for event in events {
         let time = Timestamp::from_millisecond((event.at * 1e3) as i64);
@@ -60,8 +58,6 @@ fn text(text: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use fleet_site::protocol::TaskEvent;
-
     use super::*;
 
     #[test]
@@ -71,6 +67,6 @@ mod tests {
         event.result = Some(" =A1, \"é\";@b\n+c - d".to_owned());
         event.load = vec![-1.0, 0.5];
         let row = "1970-01-01T00:00:01.5Z,\"'-1\",\"load\",,,,,,,\" '=A1, \"\"é\"\";'@b\n'+c - d\",,,,-1,0.5,,,\"\"\r\n";
-        assert_eq!(table(&[Arc::new(Stored::from(event))]), format!("{HEADER}{row}"));
+        assert_eq!(history_csv([&event]), format!("{HEADER}{row}"));
     }
 }
