@@ -2,6 +2,8 @@
 
 mod new_tasks;
 mod orders;
+mod site_orders;
+mod timeline;
 mod world;
 
 use std::io::IsTerminal;
@@ -13,6 +15,7 @@ use std::time::{Duration, Instant};
 use fleet_core::{Point, Time};
 use fleet_live::http::{self, Server};
 use fleet_live::{Backend, Credentials, Query, User};
+use fleet_site::protocol::TaskEvent;
 use serde_json::Value;
 
 use super::args::Args;
@@ -21,6 +24,7 @@ use crate::program::errln;
 use crate::run::Choices;
 use crate::scenario::Operations;
 use crate::study::Failure;
+use timeline::Timeline;
 use world::World;
 
 /// The longest time that the simulation sleeps, or keeps the page waiting.
@@ -58,6 +62,7 @@ type Job = Box<dyn FnOnce(&mut World) + Send>;
 struct Simulated {
     site: fleet_live::Site,
     jobs: mpsc::Sender<Job>,
+    timeline: Timeline,
 }
 
 /// Runs until `stop`, or for the duration on the command line.
@@ -84,7 +89,8 @@ pub(super) fn run(
         (None, None) => {}
     }
     let (jobs, inbox) = mpsc::channel();
-    let _server = serve(&args.page, Simulated { site, jobs })?;
+    let timeline = world.timeline();
+    let _server = serve(&args.page, Simulated { site, jobs, timeline })?;
     let end = args
         .duration
         .map_or(Time::NEVER, |duration| Time::ZERO + duration);
@@ -151,5 +157,9 @@ impl Backend for Simulated {
     fn order(&self, _: &User, verb: &str, order: &Value) -> Result<Value, String> {
         let (verb, order) = (verb.to_owned(), order.clone());
         self.ask(move |world| orders::carry_out(world, &verb, order))
+    }
+
+    fn history(&self, wanted: &dyn Fn(&TaskEvent) -> bool) -> Vec<TaskEvent> {
+        self.timeline.find(wanted)
     }
 }

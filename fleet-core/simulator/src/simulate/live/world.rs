@@ -3,16 +3,18 @@
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
+use fleet_core::orders::{Command, Order, Outcome, Stage};
 use fleet_core::sim::updates::Updates;
-use fleet_core::sim::{Happening, Observer, Sim, Wish};
-use fleet_core::{Event, Node, NodeId, Point, RobotId, TaskId, Time, Travel, UtcTime};
-use fleet_live::{Acknowledgements, Answer, History, Names, Query, Reasons, View};
+use fleet_core::sim::{Happening, Observer, Sim, Trouble, Wish};
+use fleet_core::{Event, Node, NodeId, Point, RobotId, TaskId, Time, Travel, Turn, UtcTime};
+use fleet_live::{Acknowledgements, Answer, History, IncidentLog, Names, Query, Reasons, View};
 use fleet_maps::SiteMap;
 use fleet_site::events::Names as _;
-use fleet_site::protocol::{Acknowledge, to_json};
+use fleet_site::protocol::{Acknowledge, TaskEvent, Verb, to_json};
 use serde_json::Value;
 
 use super::new_tasks;
+use super::timeline::Timeline;
 use crate::run::Choices;
 use crate::scenario::{Labels, Operations};
 use crate::simulate::input::Input;
@@ -23,6 +25,11 @@ use crate::study::Failure;
 const ROUTE_CACHE: usize = 16 << 20;
 /// The simulated time between two counts of the figures.
 const COUNT: Duration = Duration::from_secs(2);
+/// The simulated time between two tries of an order, and how many tries it gets.
+const RETRY: Duration = Duration::from_millis(100);
+const TRIES: usize = 50;
+/// The author of all orders. The simulator has no certificates.
+pub(super) const VISITOR: &str = "page";
 
 pub(super) struct World {
     sim: Sim,
@@ -35,6 +42,11 @@ pub(super) struct World {
     map: Option<(SiteMap, Point)>,
     acknowledgements: Acknowledgements,
     next_count: Time,
+    top_speeds: BTreeMap<RobotId, f64>,
+    timeline: Timeline,
+    incidents: IncidentLog,
+    /// How many orders the page has given. It gives each order its id.
+    orders: u64,
 }
 
 #[derive(Default)]
@@ -42,6 +54,8 @@ struct Listener {
     history: History,
     /// Events for the reasons of their robots. An observer cannot look at the node.
     unnoted: Vec<(NodeId, Event)>,
+    /// Events for the timeline. An observer does not know the names.
+    untold: Vec<(UtcTime, Event)>,
     /// The witness whose events the page lists. All witnesses report most events.
     shown: Option<NodeId>,
     /// Why the latest order was not taken.
@@ -59,11 +73,19 @@ impl World {
             input.for_bodies(input.setup(&choices), &operations)
         };
         let mut sim = input.control.start(Sim::new(setup(choices.cache_bytes))?)?;
-        let routes = setup(Some(ROUTE_CACHE)).travel;
+        let for_page = setup(Some(ROUTE_CACHE));
         Ok(World {
             updates: operations.start(&input.scenario, &mut sim)?,
             sim,
-            routes,
+            top_speeds: for_page
+                .robots
+                .iter()
+                .map(|robot| (robot.id(), robot.speed()))
+                .collect(),
+            routes: for_page.travel,
+            timeline: Timeline::default(),
+            incidents: IncidentLog::default(),
+            orders: 0,
             reasons: BTreeMap::new(),
             map: input
                 .site
@@ -81,6 +103,32 @@ impl World {
 
     pub(super) fn now(&self) -> Time {
         self.sim.now()
+    }
+
+    pub(super) fn calendar(&self) -> UtcTime {
+        calendar(self.now())
+    }
+
+    pub(super) fn timeline(&self) -> Timeline {
+        self.timeline.clone()
+    }
+
+    pub(super) fn robots(&self) -> Vec<RobotId> {
+        self.top_speeds.keys().copied().collect()
+    }
+
+    pub(super) fn known_task(&self, name: &str) -> Result<TaskId, String> {
+        self.task_id(name)
+            .ok_or_else(|| format!("there is no task {name}"))
+    }
+
+    /// Converts a `point` on a `level` of the map to the floor. A point without a level is on the floor already.
+    pub(super) fn on_floor(&self, level: Option<&str>, point: Point) -> Result<Point, String> {
+        let (Some((map, origin)), Some(_)) = (&self.map, level) else {
+            return Ok(point);
+        };
+        let point = map.point(level, point)?;
+        Ok(Point::new(point.x() - origin.x(), point.y() - origin.y()))
     }
 
     /// Simulates up to `until`, but stops at the `deadline` of the real clock.
@@ -101,22 +149,29 @@ impl World {
                     .note(&event, node, &mut *self.routes);
             }
         }
+        for (at, event) in std::mem::take(&mut self.listener.untold) {
+            self.timeline.note(at, &event, self);
+        }
         if self.sim.now() >= self.next_count {
             self.count();
         }
         goes_on
     }
 
-    /// Counts the figures, and ends acknowledgements with their causes.
+    /// Counts the figures, notes the incidents, and ends acknowledgements with their causes.
     fn count(&mut self) {
         let sim = &self.sim;
         self.next_count = sim.now() + COUNT;
         let Ok(node) = leader(sim) else { return };
         let history = &mut self.listener.history;
         history.count(node, sim.clock_of(node.id()), calendar(sim.now()));
+        self.listener.shown = Some(node.id());
+        let overview = self.look(node, &Query::Fleet);
         if !self.acknowledgements.is_empty() {
-            let causes = self.look(node, &Query::Fleet).causes();
-            self.acknowledgements.keep_only(&causes);
+            self.acknowledgements.keep_only(&overview.causes());
+        }
+        for event in self.incidents.look(overview.incidents(), calendar(sim.now())) {
+            self.timeline.add(event);
         }
     }
 
@@ -128,7 +183,9 @@ impl World {
     pub(super) fn acknowledge(&mut self, order: &Acknowledge) -> Result<Value, String> {
         let causes = self.look(leader(&self.sim)?, &Query::Fleet).causes();
         let now = calendar(self.now());
-        Ok(to_json(&self.acknowledgements.add(order, "page", now, &causes)?))
+        let answer = self.acknowledgements.add(order, VISITOR, now, &causes)?;
+        self.note(TaskEvent::of_edit(now, VISITOR, Verb::Acknowledge, &order.alert));
+        Ok(to_json(&answer))
     }
 
     /// Answers with what the leader knows, as a site does. So a robot that is cut off stays where it was last heard.
@@ -146,6 +203,7 @@ impl World {
             && let Some(robot) = sim.nodes().find(|node| node.id() == id.node())
         {
             view.add_schedule(&fleet_live::schedule(robot), self);
+            view.add_top_speed(self.top_speeds.get(&id).copied());
         }
         if let Query::Task(name) = query
             && let Some(task) = self.task_id(name)
@@ -170,6 +228,7 @@ impl World {
             self.listener.refusal = None;
             self.sim.add_task(task, &mut self.listener);
             self.listener.refusal.take().map_or(Ok(()), Err)?;
+            self.note_order("submit", &name);
             self.labels.tasks.insert(id, name);
         }
         Ok(())
@@ -179,6 +238,55 @@ impl World {
         self.listener.refusal = Some("no witness has taken the order".into());
         self.sim.command(order, &mut self.listener);
         self.listener.refusal.take().map_or(Ok(()), Err)
+    }
+
+    /// Gives the leader a command, and lets the simulation run until the command has taken effect.
+    pub(super) fn give(&mut self, command: Command) -> Result<Outcome, String> {
+        self.orders += 1;
+        let order = Order::new(self.orders, command);
+        for _ in 0..TRIES {
+            let progress = self.at_leader(|turn| turn.give_order(&order))?;
+            if let Some(refusal) = &progress.outcome.refusal {
+                return Err(refusal.to_string());
+            }
+            if matches!(progress.stage, Stage::Done | Stage::Alone) {
+                return Ok(progress.outcome);
+            }
+            let until = self.now() + RETRY;
+            while self.step(until) {}
+        }
+        Err("the fleet has not confirmed the command yet: give it again".into())
+    }
+
+    pub(super) fn at_leader<R>(&mut self, calls: impl FnOnce(&mut Turn<'_>) -> R) -> Result<R, String> {
+        let leader = leader(&self.sim)?.id();
+        let answer = self.sim.at_witness(leader, &mut self.listener, calls);
+        answer.ok_or_else(|| "the leader stands still: give the command again".into())
+    }
+
+    pub(super) fn cause(&mut self, node: NodeId, trouble: Trouble) {
+        self.sim.cause(node, trouble, &mut self.listener);
+    }
+
+    pub(super) fn note(&self, event: Option<TaskEvent>) {
+        if let Some(event) = event {
+            self.timeline.add(event);
+        }
+    }
+
+    /// Notes that the visitor has given a command which concerns no task.
+    pub(super) fn note_command(&self, verb: &str, robot: Option<&str>, words: String) {
+        self.timeline
+            .add(TaskEvent::of_site(self.calendar(), VISITOR, verb, robot, words));
+    }
+
+    /// Notes that the visitor has given an order about `task`.
+    pub(super) fn note_order(&self, verb: &str, task: &str) {
+        let mut event = TaskEvent::default();
+        (event.what, event.at) = ("order".to_owned(), self.calendar().as_secs_f64());
+        (event.action, event.by) = (Some(verb.to_owned()), Some(VISITOR.to_owned()));
+        event.task = task.to_owned();
+        self.timeline.add(event);
     }
 }
 
@@ -214,6 +322,8 @@ impl Observer for Listener {
                 if self.shown == Some(*node) || matches!(event, Event::Awarded(_)) =>
             {
                 self.history.note(calendar(now), event);
+                self.untold
+                    .extend(Timeline::needs(event).then(|| (calendar(now), (*event).clone())));
             }
             Happening::Rejected { error, .. } => self.refusal = Some(error.clone()),
             Happening::Ordered(_) => self.refusal = None,
