@@ -9,10 +9,10 @@ const { file, finish, fleetctl, open, sleep, start, submit, until } = require(".
 const LONG = "humanoid-line-a-07";
 let site, traffic, page;
 
-// Where a point of the shown level is on the canvas. With its border, a level is 45 by 29 metres.
+// Where a point of the shown level is on the canvas. A level is 41 by 25 metres, and the page draws a rim around its floor.
 async function pixelOf(x, y) {
   const { width, height } = await page.locator("#map").boundingBox();
-  const scale = Math.min(width / 45, height / 29);
+  const scale = Math.min(width / 41.5, height / 25.5);
   return { x: width / 2 + (x - 20.5) * scale, y: height / 2 - (y - 12.5) * scale };
 }
 const clickMap = async (x, y) => page.click("#map", { position: await pixelOf(x, y) });
@@ -73,6 +73,7 @@ test("a place is put on the map, and a task goes there", async () => {
   await page.shows("#toast", "desk is added");
   assert.match(site.ctl("settings", "get"), /desk.*mezzanine/);
   await submit(page, { task: "mail", robot: LONG, stops: "store\ndesk", service: "600" });
+  await page.button("Tasks").click();
   await page.shows("#table [data-key=mail]", new RegExp(`${LONG}storedesk\\d\\d:\\d\\d:\\d\\d`));
   await page.shows("#inspector", /Expected end[\d:]+, in (19|20) min/);
 });
@@ -81,6 +82,8 @@ test("all robots are halted, and an acknowledgement lasts as long as the trouble
   const other = await open(site.url);
   await confirm(page, "Halt all", "Halt them");
   await page.shows("#legend", /Halted\s*3/);
+  await other.shows("#site-state", /^The site is halted. By page, since \d\d:/);
+  assert.equal(await other.locator("#connection.good").count(), 0);
   await page.shows("#inspector", /Expected end[\d:]+ or later/);
   await page.locator("#alerts [data-key=halted]").getByText("Acknowledge").click();
   await other.shows("#alerts [data-key=halted]", "Acknowledged by page");
@@ -128,6 +131,30 @@ test("a halt shows its author and its reason, and ends alone", async () => {
   await tab.close();
 });
 
+test("a search finds a task by a place, Enter opens it, and its name is copied whole", async () => {
+  await page.keyboard.press("Escape");
+  await page.fill("#find", "DES");
+  await page.shows("#page-text", /^1 task$/);
+  await page.keyboard.press("Enter");
+  await page.shows("#inspector h2", "mail");
+  const copied = await page.locator("#table [data-key=mail] [data-key=Robot]").evaluate((cell) => {
+    getSelection().selectAllChildren(cell.querySelector(".squeezed"));
+    return getSelection().toString();
+  });
+  assert.equal(copied, LONG);
+  await page.evaluate(() => getSelection().empty());
+  await page.fill("#find", "");
+});
+
+test("the form asks about a mistyped robot, and words the refusal of a name that is in use", async () => {
+  await submit(page, { task: "mail", robot: "Mulle", stops: "truck" });
+  await page.shows("#question", "No robot Mulle is known. Did you mean mule?");
+  await page.button("Use mule").click();
+  await page.shows("#form-error", /called mail already.*Choose another name/);
+  assert.equal(await page.inputValue("#task-form [name=robot]"), "mule");
+  assert.doesNotMatch(await page.textContent("#form-error"), /fleetctl/);
+});
+
 test("a hold is released", async () => {
   site.hold("lift-north", "porter");
   await confirm(page, "Release for porter", "It is out");
@@ -138,14 +165,19 @@ test("the load and the place of a lost robot are freed", async () => {
   await submit(page, { task: "pallet", robot: "mule", stops: "truck\npacking", load: "5", service: "600" });
   await page.shows("#inspector .chip", "Running");
   await page.shows("#resources [data-key=bay]", "Held by mule");
-  assert.equal(await page.button("Free from mule").count(), 0);
+  assert.equal(await page.button("Release bay").count(), 0);
   await site.robots.mule.end("SIGKILL");
   await page.shows("#alerts", /mule (carries|may carry) the load of pallet \(5\)/);
+  // Without traffic control, only a halt of the whole site keeps the other robots away.
+  await page.button("Halt the site").click();
+  await page.shows("#site-state", "The site is halted: a person works at mule");
   await page.locator("#alerts").getByText("Clear load").click();
   await page.button("Clear the load").click();
   await page.locator("#alerts [data-key=stranded]").waitFor({ state: "detached" });
-  await confirm(page, "Free from mule", "It is out");
+  await confirm(page, "Release bay", "It is out");
   await page.shows("#resources [data-key=bay]", "0 of 2");
+  await confirm(page, "End the halt", "Let them move");
+  await page.locator("#site-state").waitFor({ state: "hidden" });
 });
 
 test("a robot that starts at another place is one incident, until its pose is confirmed", async () => {
@@ -155,9 +187,24 @@ test("a robot that starts at another place is one incident, until its pose is co
   traffic.robots.tug = start("robot", ...traffic.robots.tug.spawnargs.slice(1), "--at", "33.5,12.5");
   await tab.shows("#alerts", "Robots whose pose is in doubt: tug");
   await tab.shows("#traffic", "tug may be at");
+  await tab.button("Halt nearby robots").click();
   await confirm(tab, "Confirm pose", "Yes, I have looked");
   await tab.shows("#toast", "Confirm pose tug: accepted");
   await until("the doubt has ended", () => !/cannot have reached|also taken/.test(traffic.ctl("traffic")));
+  await confirm(tab, "End the halt", "Let them move");
+  await tab.locator("#halts-panel").waitFor({ state: "hidden" });
+  await tab.close();
+});
+
+test("the area that protects a person is closed on the robot's own level", async () => {
+  const upstairs = await startFleet("upstairs", "[traffic]\nradius = 0.3\ntolerance = 0.1\nrobots = 1", { porter: 'site = "store"' });
+  const tab = await open(upstairs.url);
+  await until("the robot holds floor", () => /grants have started.*porter/s.test(upstairs.ctl("traffic")));
+  await upstairs.robots.porter.end("SIGKILL");
+  await tab.button("Halt nearby robots").click();
+  await tab.shows("#traffic", "around-porter is closed");
+  assert.match(upstairs.ctl("traffic"), /around-porter.*17\.50, 9\.50.*23\.50, 15\.50.*mezzanine/);
+  await upstairs.orchestrator.end("SIGKILL");
   await tab.close();
 });
 
@@ -169,7 +216,8 @@ test("closed floor is opened, and the floor of a lost robot is freed", async () 
   await confirm(tab, "Open", "Open it");
   await tab.shows("#toast", "Open spill: accepted");
   await until("the robot counts as lost", async () => {
-    await confirm(tab, "Free its floor", "It is off the floor");
+    await tab.locator("#inspector").getByText("Release its area").click();
+    await tab.button("It is off the floor").click();
     await tab.shows("#toast, dialog[open]", /tug: accepted|may still move/);
     if (!await tab.isVisible("#confirm")) return true;
     await tab.button("Go back").click();
@@ -186,6 +234,7 @@ test("the figures of the last day outlast a restart, and the event log was on", 
   fleetctl("report", "plant", "--out", "day.html");
   assert.match(fs.readFileSync(file("day.html"), "utf8"), /pallet/);
   page = await open(await start("orchestrator", "--config", "plant.toml", "--http", "0").url());
+  await page.button("Tasks").click();
   await page.shows("#table [data-key=mail]", "Running");
   await sleep(2000); // the orchestrator counts once a second
   await page.button("Last day").click();

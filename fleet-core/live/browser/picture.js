@@ -34,7 +34,7 @@ async function shootBoth(page, name, forPhone) {
 // What the README's first command shows after half a minute.
 async function warehouse() {
   const url = await simulate("--traffic").url();
-  const page = await open(url, { viewport: { width: 1440, height: 1040 } });
+  const page = await open(url, { viewport: { width: 1440, height: 900 } });
   await reach(url, 90);
   await page.locator("#auctions .link").first().dispatchEvent("click");
   await page.shows("#inspector .bid");
@@ -124,7 +124,7 @@ async function many() {
   const url = await simulator.url();
   await reach(url, 30);
   const page = await open(url);
-  await page.shows("#table .link");
+  await page.shows("#auctions .link");
   await shootBoth(page, "live-many", () => page.locator("#levels button").nth(1).click());
   await simulator.end("SIGKILL");
 }
@@ -139,17 +139,18 @@ async function day() {
   await shoot(page, "live-day.webp", { ...await page.locator("#lists").boundingBox(), scale: 1 });
 }
 
-// A robot that has died with its load, on a tablet.
+// A robot that has died with its load.
 async function incident() {
   writeBuilding();
   const settings = 'on_loss_with_load = "ask"\n[traffic]\nradius = 0.3\ntolerance = 0.1\nrobots = 2';
   const { url, robots } = await startFleet("south-plant", settings, { "amr-1": 'site = "goods-in"\ncapacity = [10]', "amr-2": "at = [33.5, 12.5]\ncapacity = [10]" });
   await send(`${url}/v1/orders/submit`, { tasks: [{ id: "4711", stops: [{ site: "goods-in", load: [5] }, { site: "packing", load: [-5] }] }] });
-  const page = await open(`${url}/#task=4711`, { viewport: { width: 1024, height: 768 } });
+  const page = await open(`${url}/#task=4711`);
   await page.shows("#inspector", "goods-in · done");
   await robots["amr-1"].end("SIGKILL");
   await page.select({ robot: "amr-1" });
-  await page.shows("#alerts button:enabled", "Free its floor");
+  await page.button("Halt nearby robots").click();
+  await page.shows("#alerts button:enabled", "Release its area");
   await shoot(page, "live-incident.webp");
 }
 

@@ -23,8 +23,8 @@ before(async () => {
 });
 after(finish);
 
-// Where a point of the hall is on the screen. The live page draws a `border` of some metres around it.
-async function pixelOf(page, x, y, border = 2) {
+// Where a point of the hall is on the screen. The live page draws a `border` of walls around it.
+async function pixelOf(page, x, y, border = 0.25) {
   const box = await page.locator("#map").boundingBox();
   const [columns, rows] = [ROWS[0].length, ROWS.length];
   const scale = Math.min(box.width / (columns + 2 * border), box.height / (rows + 2 * border));
@@ -102,6 +102,12 @@ function shift(viewport) {
 
     await submit(page, { task: "rush", robot: "quick", stops: "aisle" });
     await page.shows('#alerts [data-key="closure:spill"]', /spill.*No robot can reach these tasks: rush/);
+    await submit(page, { task: "anvil", robot: "", stops: "aisle\npack", load: "50" });
+    await page.shows("#inspector", /its load is 50, and the largest capacity is 1.*aisle · picks up 50.*pack · puts down 50/);
+    assert.doesNotMatch(await incident("closure:spill").textContent(), /anvil/, "it would wait without the closure too");
+    await order("cancel", { tasks: ["anvil"] });
+    await page.select({ task: "rush" });
+    await page.button("Tasks").click();
     await page.shows("#table [data-key=rush]", "until people open spill");
     const isCut = (cell) => cell.scrollWidth > cell.clientWidth || cell.scrollHeight > cell.clientHeight;
     assert.equal(await page.locator("#table [data-key=rush] [data-key=Remark]").evaluate(isCut), false);
@@ -118,6 +124,8 @@ function shift(viewport) {
     await order("drain", { robots: ["quick"] });
     await submit(page, { task: "4711", robot: "", stops: "shelf\npack", load: "1" });
     await page.shows("#inspector", /Robotslow.*Stop 1shelf · done/);
+    await page.select({ robot: "slow" });
+    await page.shows("#inspector", /Carries1 for 4711Capacity1Top speed1.0 m\/s/);
     await site.robots.slow.end("SIGKILL");
     await order("drain", { robots: ["quick"], undo: true });
     await order("submit", { tasks: [{ id: "next", stops: [{ site: "shelf" }] }] });
@@ -127,12 +135,14 @@ function shift(viewport) {
     }
     assert.deepEqual(await shownIds(), [id]);
     const buttons = incident(id).locator(".steps button");
-    assert.deepEqual(await buttons.allTextContents(), ["Show", "Clear load", "Delivered by hand", "Free its floor", "Reopen", "Cancel", "Retire"]);
+    assert.deepEqual(await buttons.allTextContents(), ["Halt nearby robots", "Show", "Clear load", "Delivered by hand", "Release its area", "Reopen", "Cancel", "Retire"]);
+    assert.ok(await stepButton(id, "Clear load").isDisabled(), "the halt comes first");
+    await page.shows("#site-state", "Critical. Silent robots: slow. It holds up 1 of 2 robots and 2 of 2 tasks.");
     assert.ok(await stepButton(id, "Reopen").isDisabled(), "the load comes off first");
 
     const incidents = (await (await fetch(`${site.url}/v1/alerts`)).json()).incidents.filter((one) => isOfShift(one.id));
     assert.deepEqual(incidents.map((one) => [one.id, one.alerts[0].subjects, one.alerts.length]), [[id, ["slow"], 5]]);
-    assert.deepEqual(incidents[0].steps[1].orders[0], { verb: "clear", body: { robot: "slow", task: "4711" } });
+    assert.deepEqual(incidents[0].steps[2].orders[0], { verb: "clear", body: { robot: "slow", task: "4711" } });
 
     await stepButton(id, "Show slow").click();
     await page.shows("#inspector", "Last seen at");
@@ -147,17 +157,42 @@ function shift(viewport) {
     await page.shows("#alerts-title", ", 1 acknowledged");
     // The story below has this event, which comes only after some heartbeats.
     await until("the load counts as stranded", async () => (await (await fetch(`${site.url}/v1/history?task=4711`)).text()).includes('"stranded"'));
+    await stepButton(id, "Halt nearby robots").click();
     await step(id, "Clear load", "Clear the load");
-    await step(id, "Free its floor", "It is off the floor");
+    await step(id, "Release its area", "It is off the floor");
     await step(id, "Reopen", "Reopen");
+    await step(id, "Retire", "Retire it");
+    await page.shows("#figures", "Robots1 of 1");
+
+    // The shelf is free now, and the other robot has two tasks there. It must wait for the person all the same.
+    await page.shows("#inspector", /^4711.*until people open around-slow/);
+    const { robots: [[, [x]]] } = JSON.parse((await send(`${site.url}/api/view`, "fleet")).text);
+    assert.ok(x < PLACES.shelf[0] - 3, `quick is at x = ${x}`);
+    assert.deepEqual(await shownIds(), [id]);
+    assert.deepEqual(await buttons.allTextContents(), ["End the halt"]);
+    await step(id, "End the halt", "Let them move");
     await page.shows("#inspector", /^4711.*Done.*Robotquick/);
     assert.ok(await isMapInSight());
+    await noAlerts();
   });
 
-  test("a retired robot leaves the counts and the alerts", async () => {
-    await step("robot:slow", "Retire", "Retire it");
-    await noAlerts();
-    await page.shows("#figures", "Robots1 of 1");
+  test("the timeline has the halt, the closures and the incident, with who did what, and is exported", async () => {
+    await page.button("Timeline").click();
+    await page.shows("#timeline", /4711: Done by quick.*Ended the halt of slow.*Closed the area spill/);
+    await page.getByLabel("Kind of event").selectOption("Halts, closures and incidents");
+    await page.locator("#timeline .done").first().waitFor({ state: "detached" });
+    const lines = [
+      "Ended the halt of slow \\(a person works at slow\\)page", "Retired slowpage", "Took slow off the floorpage", "Closed the area around-slowpage",
+      "Halted slow.*page", "Incident began. Silent robots: slow", "Opened the area spillpage",
+    ];
+    await page.shows("#timeline", new RegExp(lines.join(".*")));
+    await page.shows("#timeline", "Incident ended. Silent robots: slow");
+    await shoot("timeline");
+    await page.button("Export history").click();
+    const [download] = await Promise.all([page.waitForEvent("download"), page.button("24 hours").click()]);
+    assert.match(fs.readFileSync(await download.path(), "utf8"), /"site",,"page","floor",,,"Closed the area spill".*"incident","slow".*"4711","done"/s);
+    assert.doesNotMatch(await (await fetch(`${site.url}/v1/history`)).text(), /"what":"(site|incident)"/, "a reader must ask for these");
+    await page.button("Tasks").click();
   });
 
   test("a robot takes its stranded load to another place", async () => {

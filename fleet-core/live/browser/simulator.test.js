@@ -63,7 +63,7 @@ test("the keyboard leads to a task, its bids, and its robot's schedule", async (
   const facts = await page.textContent("#facts");
   await until("the page is redrawn", async () => await page.textContent("#facts") !== facts);
   await page.keyboard.press("Enter");
-  await page.shows("#inspector .why", /cart-\d won with [\d.]+/);
+  await page.shows("#inspector .why", /cart-\d won with [\d.\s]+points: [\d.]+ m to drive \([\d.]+\), done after 2 h 30 min/);
   await page.shows("#inspector", "declined: cannot carry");
   await page.click("#inspector .bid.won .link");
   await page.shows("#inspector .log", "long at 3.5, 3.5");
@@ -162,6 +162,7 @@ test("resources show who holds them and who waits", async () => {
   await lifts.shows('#resources [data-key="charger-1"]', "Held by");
   await lifts.shows('#resources [data-key="charger-1"]', "Waiting:");
   await lifts.shows('#resources [data-key="bay"]', "of 2");
+  await lifts.button("Tasks").click();
   await lifts.shows("#table", /Robot waits for \S+, held by/);
   await lifts.shows("#levels", /ground \d+upper \d+All/);
   await lifts.button("Last day").click();
@@ -205,7 +206,7 @@ test("the page and the report draw each robot and its room to scale", async () =
   await written.says(/report: sizes/);
   for (const address of [await simulate("sizes.toml", "--traffic").url(), `file://${file("sizes.html")}#t=10`]) {
     const tab = await open(address);
-    await tab.shows("#legend, #priority-legend", "Granted room");
+    await tab.shows("#legend, #priority-legend", "Reserved area");
     await until(`${address} has both bodies and their room`, async () => {
       const radii = await arcs(tab);
       return [60, 65, 120, 125].every((radius) => radii.includes(radius));

@@ -109,6 +109,7 @@ test("a follower takes orders, and shows the leader's auction and the robot's sc
   await page.shows("#inspector .log", "mail at Büro");
   await page.button("Halt").click();
   await page.shows("#inspector .chip", "Halted");
+  await page.button("Tasks").click();
   await page.shows("#table", "is halted");
   await page.shows("#legend", /Idle\s*1Travelling\s*0Working\s*0Halted\s*1/);
   await page.shows("#alerts", "Halted robots: robot-");
@@ -144,7 +145,7 @@ test("a hot GPU is on the page within 3 s, with what follows from it", async (t)
   fs.writeFileSync(file("sensor"), "97\n");
   await showsWithin3s(t, screen, "#alerts", /Error. Check “gpu-temperature”: robot/);
   await screen.shows("#inspector", "takes no tasks that need gpu");
-  await screen.shows("#cells-panel", /Health: Error.*Cell defaultError \([0-3] of 5 programs OK/);
+  await screen.shows("#cells-panel", /Health: Error.*All programsError \([0-3] of 5 programs OK/);
   await screen.close();
 });
 

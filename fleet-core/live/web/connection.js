@@ -75,7 +75,7 @@ async function follow() {
 
 function renderConnection() {
   const isLive = connection.failures === 0;
-  $("connection").className = `chip ${isLive ? "good" : "bad"}`;
+  $("connection").className = `chip ${isLive ? (isSiteTroubled() ? "" : "good") : "bad"}`;
   update($("connection"), isLive ? "Live" : "Reconnecting…");
   $("fleet").classList.toggle("stale", !isLive);
   $("outage").hidden = isLive || !connection.heard;
@@ -84,7 +84,7 @@ function renderConnection() {
 
 // Shows nothing but the form, until there is another token.
 async function signIn(why) {
-  for (const id of ["fleet", "fleet-orders", "new-task", "export", "sign-out", "outage"]) $(id).hidden = true;
+  for (const id of ["fleet", "fleet-orders", "new-task", "sign-out", "outage", "site-state"]) $(id).hidden = true;
   $("connection").className = "chip";
   update($("connection"), "Signed out");
   update($("login-error"), connection.token ? `${capital(why)}.` : "");

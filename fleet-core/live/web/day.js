@@ -5,7 +5,7 @@ const BARS = 24;
 const USES = [["busy", "travel", "Busy"], ["waiting", "waiting", "Waiting"], ["charging", "charging", "Charging"], ["idle", "wall", "Idle"], ["away", "halted", "Out"]];
 const SUMS = ["seconds", "done", "failed", "begun", "waited", ...USES.map(([key]) => key)];
 
-const loadDay = loader(() => (list.kind === "day" ? "day" : undefined), (day) => {
+const loadDay = loader(() => (isShownList("day") ? "day" : undefined), (day) => {
   state.day = Object.entries(day.periods).map(([start, period]) => ({ start: Number(start), ...period }));
   renderDay();
 }, 10 * PERIOD);
@@ -43,12 +43,14 @@ function dayChart(bars, { title, value, about, parts, say, top }) {
   const column = (bar) => el("div", { class: !bar.seconds && "uncounted", title: `${minute(bar.from)} to ${minute(bar.to)}: ${bar.seconds ? words(bar) : "not counted"}` },
     parts(bar).map(([colour, part]) => el("span", { swatch: colour, rise: highest ? part / highest : 0 })));
   return el("section", { "data-key": title }, el("h2", {}, title), el("p", { class: "value" }, value), about,
-    el("div", { class: "columns", role: "img", "aria-label": `${title}, over time` }, bars.map(column)),
-    el("p", { class: "note axis" }, [minute(bars[0].from), `full height: ${say(highest)}`, minute(bars.at(-1).to)].map((text) => el("span", {}, text))));
+    el("div", { class: "chart" },
+      el("p", { class: "note scale" }, [highest, highest / 2, 0].map((tick) => el("span", {}, say(tick)))),
+      el("div", { class: "columns", role: "img", "aria-label": `${title}, over time` }, bars.map(column)),
+      el("p", { class: "note axis" }, [bars[0].from, bars[BARS / 2].from, bars.at(-1).to].map((t) => el("span", {}, minute(t))))));
 }
 
 function renderDay() {
-  if (list.kind !== "day") return;
+  if (!isShownList("day")) return;
   if (!state.day?.length) return update($("day"), note("Nothing has been counted yet."));
   const [bars, all] = [dayBars(), summed(state.day)];
   const about = (text) => el("p", { class: "note about" }, text);

@@ -20,7 +20,7 @@ function select(kind, name) {
   loadDetail(true);
   loadStory(true);
   render();
-  $("side").scrollTop = 0;
+  $("details").scrollTop = 0;
   if (kind) keepMapInSight();
   (kind ? $("inspector") : focusBefore)?.focus({ preventScroll: true });
   const at = (kind === "robot" ? state.robots.get(name) : state.stops.find((stop) => stop.name === name))?.at;
@@ -49,10 +49,25 @@ function facts(rows) {
   return el("dl", { class: "grid" }, Object.entries(rows).flatMap(row));
 }
 
+const amountsText = (amounts) => amounts.join(" / ");
+
+function loadChange(load) {
+  if (load.every((amount) => amount >= 0)) return `picks up ${amountsText(load)}`;
+  return load.every((amount) => amount <= 0) ? `puts down ${amountsText(load.map(Math.abs))}` : `load changes by ${amountsText(load)}`;
+}
+
+// What a robot has picked up for its tasks, and what is stranded on it.
+function carriedPart({ name, load_capacity: capacity, loads = [] }) {
+  const stranded = (state.fleet.stranded ?? []).filter(({ robot, task }) => robot === name && !loads.some(([other]) => other === task));
+  const all = [...loads, ...stranded.map(({ task, load }) => [task, load])];
+  if (!all.length) return capacity && "nothing";
+  return all.flatMap(([task, load], k) => [k ? ", " : "", `${amountsText(load)} for `, task ? taskLink(task) : "finished tasks"]);
+}
+
 function taskDetails(task) {
   const why = reasonText(task);
-  const stop = ({ at, action, service, done, result }, i) => [
-    [`Stop ${i + 1}`, [placeText(at), action, service && span(service), done && "done"].filter(Boolean).join(" · ")],
+  const stop = ({ at, action, load, service, done, result }, i) => [
+    [`Stop ${i + 1}`, [placeText(at), action, load && loadChange(load), service && span(service), done && "done"].filter(Boolean).join(" · ")],
     [`Result ${i + 1}`, result],
   ];
   return [
@@ -76,7 +91,7 @@ function auctionPart({ name, robot, auction, choice, detour }) {
   const why = (text) => el("p", { class: "why" }, text);
   const adds = detour && note(`The task adds ${number(detour.metres)} m and ${span(detour.seconds)} to the robot's schedule.`);
   if (choice) {
-    const sum = terms([robot, choice.cost, choice.terms]);
+    const sum = terms([robot, choice.cost, choice.terms, choice.parts]);
     const rival = choice.second === null ? "it had heard no other bid" : `the best other bid that it had heard was ${points(choice.second)}`;
     return el("div", {}, why(`${robot} chose the task itself, for ${points(choice.cost)}${sum ? `: ${sum}` : ""}; ${rival}.`), adds);
   }
@@ -92,6 +107,7 @@ const OF_ACTION = "robot.action.";
 function robotDetails(detail) {
   const robot = state.robots.get(detail.name);
   if (!robot) return null;
+  const speed = (value) => `${number(value)} m/s`;
   const isAction = (ability) => ability.startsWith(OF_ACTION);
   return [
     chips(robotMark(robot), ...remarks(robot)),
@@ -101,7 +117,9 @@ function robotDetails(detail) {
     facts({
       [robot.silence === null ? "Position" : "Last seen at"]: placeText(robot.at), Battery: percent(robot.battery),
       Heading: robot.at && robot.heading !== undefined && `${robot.heading}°`,
-      "Top speed": `${number(detail.speed)} m/s`, Abilities: detail.abilities.filter((ability) => !isAction(ability)).join(", "),
+      Carries: carriedPart(detail), Capacity: detail.load_capacity && amountsText(detail.load_capacity),
+      "Top speed": detail.top_speed && speed(detail.top_speed), "Plans with": speed(detail.speed) !== speed(detail.top_speed) && speed(detail.speed),
+      Abilities: detail.abilities.filter((ability) => !isAction(ability)).join(", "),
       Actions: detail.abilities.filter(isAction).map((ability) => ability.slice(OF_ACTION.length)).join(", "),
       Link: linkText(detail.link), Tasks: taskLinks(detail.tasks),
       Version: detail.software?.version, "Update waits": detail.software?.waits, "Update error": detail.software?.error,
@@ -123,5 +141,5 @@ function healthPart({ cell, checks, restriction: { effect, lost } }) {
   const row = ({ name, level, message }) => [name, [mark(LEVELS[level].colour, "round", LEVELS[level].text), message ? ` · ${message}` : ""]];
   const consequence = EFFECTS[effect] ?? (lost.length ? `The robot takes no tasks that need ${lost.join(" or ")}.` : null);
   const worstFirst = checks.toSorted((a, b) => LEVELS[a.level].rank - LEVELS[b.level].rank);
-  return [consequence && el("p", { class: "why" }, consequence), facts({ ...Object.fromEntries(worstFirst.map(row)), cell })];
+  return [consequence && el("p", { class: "why" }, consequence), facts({ ...Object.fromEntries(worstFirst.map(row)), "Health group": cell !== "default" && cell })];
 }

@@ -3,7 +3,10 @@
 const ALL_LEVELS = -1;
 let shownLevel = 0;
 
-const wallsLeft = () => data.map.left;
+// Around the floor, the map shows this many metres of its walls.
+const RIM = 0.25;
+
+const wallsCorner = () => [data.map.left, wholeMap().top];
 const isWithin = ({ left, bottom, right, top }, [x, y]) => x >= left && x <= right && y >= bottom && y <= top;
 const showsOneLevel = () => data.levels.length > 1 && shownLevel !== ALL_LEVELS;
 const isOnShownLevel = (at) => !showsOneLevel() || levelAt(at) === data.levels[shownLevel];
@@ -14,6 +17,25 @@ function wholeMap() {
   return { left, bottom, right: left + columns * cell, top: bottom + rows.length * cell };
 }
 
+// The smallest box around the free floor between two x. A map may have a wide border of walls or of unknown space.
+function floorBetween(from, to) {
+  const [whole, { cell, rows }] = [wholeMap(), data.map];
+  const [first, last] = [from, to].map((x) => clamp(Math.round((x - whole.left) / cell), 0, data.map.columns));
+  const box = { left: Infinity, bottom: Infinity, right: -Infinity, top: -Infinity };
+  rows.forEach((row, k) => {
+    const cells = row.slice(first, last);
+    const begin = cells.search(/[.k]/);
+    if (begin < 0) return;
+    const end = Math.max(cells.lastIndexOf("."), cells.lastIndexOf("k")) + 1;
+    box.left = Math.min(box.left, whole.left + (first + begin) * cell - RIM);
+    box.right = Math.max(box.right, whole.left + (first + end) * cell + RIM);
+    box.top = Math.max(box.top, whole.top - k * cell + RIM);
+    box.bottom = whole.top - (k + 1) * cell - RIM;
+  });
+  if (box.left === Infinity) return whole;
+  return { left: Math.max(box.left, whole.left), bottom: Math.max(box.bottom, whole.bottom), right: Math.min(box.right, whole.right), top: Math.min(box.top, whole.top) };
+}
+
 function takeFloor() {
   readMap();
   if (data.map) showLevel(shownLevel < data.levels.length ? shownLevel : 0);
@@ -22,12 +44,8 @@ function takeFloor() {
 function showLevel(level) {
   const before = JSON.stringify(area);
   shownLevel = level;
-  Object.assign(area, wholeMap());
-  if (showsOneLevel()) {
-    const { shift } = data.levels[level];
-    area.left += shift - data.levels[0].shift;
-    area.right += shift - data.levels.at(-1).shift;
-  }
+  const [from, to] = showsOneLevel() ? [data.levels[level].from, data.levels[level + 1]?.from] : [];
+  Object.assign(area, floorBetween(from ?? -Infinity, to ?? Infinity));
   if (before !== JSON.stringify(area)) fitMap();
 }
 
@@ -54,9 +72,9 @@ function renderLevels() {
   update($("levels"), data.levels.length > 1 ? [...data.levels.map(one), button(ALL_LEVELS, "All")] : []);
 }
 
-function clipToLevel(context) {
-  if (!showsOneLevel()) return;
+function clipToFloor(context) {
+  if (!data.map) return;
   context.beginPath();
-  context.rect(toX(area.left), 0, (area.right - area.left) * mapView.scale, mapView.height);
+  context.rect(toX(area.left), toY(area.top), (area.right - area.left) * mapView.scale, (area.top - area.bottom) * mapView.scale);
   context.clip();
 }

@@ -5,9 +5,10 @@ function render() {
   renderConnection();
   if (!state.fleet || !state.user) return;
   $("fleet").hidden = false;
-  for (const part of [renderOverview, renderMap, renderTable, renderDay, renderInspector]) part();
+  for (const part of [renderOverview, renderMap, renderTable, renderTimeline, renderDay, renderInspector]) part();
   if (connection.failures) return;
   loadTasks();
+  loadTimeline();
   loadDay();
   loadDetail();
   loadStory();
@@ -26,8 +27,9 @@ function readHash() {
 document.addEventListener("keydown", (event) => {
   if ($("confirm").open) return;
   if (event.key === "Escape") select();
-  if (event.key === "/" && !$("find").hidden && !event.target.closest("input, textarea, select")) {
+  if (event.key === "/" && !event.target.closest("input, textarea, select")) {
     event.preventDefault();
+    if ($("find").hidden) showList("task", 0);
     $("find").focus();
   }
 });
@@ -35,6 +37,7 @@ window.addEventListener("hashchange", readHash);
 startTheme();
 startMap();
 startTables();
+startTimeline();
 startTaskForms();
 startFloorForms();
 readHash();

@@ -38,7 +38,7 @@ function drawMap(context, width, height) {
   context.scale(scale, scale);
   scaleMap(width / scale, height / scale);
   context.save();
-  clipToLevel(context);
+  clipToFloor(context);
   drawGround(context);
   drawResources(context, state.fleet?.resources ?? []);
   drawTraffic(context);
@@ -132,9 +132,9 @@ function renderMap() {
   const item = ([condition, total]) => legendItem(symbolOf(condition), shapeOf(symbolOf(condition)), capital(condition), el("b", {}, total));
   update($("legend"),
     [...totals].sort(([a], [b]) => order(a) - order(b)).map(item),
-    legendItem("normal", "diamond", "Open task"), legendItem("normal", "diamond hollow", "Held or running"),
+    legendItem("normal", "diamond", "Open task"), legendItem("normal", "diamond hollow", "Assigned or running"),
     data.chargers.length ? legendItem("to_charger", "box", "Charger") : null,
-    state.fleet.floor ? legendItem("travel", "box", "Granted room") : null,
+    state.fleet.floor ? legendItem("travel", "box", "Reserved area") : null,
     keepOut ? legendItem("critical", "hatch", "Keep out") : null,
     robots.some(({ health }) => health) ? legendItem("high", "triangle", "Health") : null);
   const isOutside = ({ at }) => at && data.map && !isWithin(wholeMap(), at);
@@ -180,9 +180,11 @@ function clickMap(px, py) {
   if (isShown(point)) pickOnMap(point, nearest(data.places, ([, at]) => at, px, py)?.[0]);
 }
 
+const isOneColumn = () => window.matchMedia("(max-width: 899px)").matches;
+
 // On a narrow screen the page is one column, and details and forms cover its lower half.
 function keepMapInSight() {
-  if (getComputedStyle($("side")).display === "contents") $("map-panel").scrollIntoView();
+  if (isOneColumn()) $("map-frame").scrollIntoView();
 }
 
 function startMap() {

@@ -33,26 +33,32 @@ async function send(verb, order) {
     // The answer about the floor lists robots under this key, and they are no refusal of the order.
     return refused.filter((task) => task.message).map(problemText).join("; ");
   } catch (error) {
-    return error.status ? error.message : "No answer. The order may or may not have arrived. It is safe to give it again.";
+    return error.status ? error.message : "No answer. The command may or may not have arrived. It is safe to give it again.";
   } finally {
     loadDetail(true);
     loadTasks(true);
     loadStory(true);
+    loadTimeline(true);
   }
+}
+
+// Gives the `orders` one after the other, up to the first that is refused, and says how that went. Returns whether all were accepted.
+async function carryOut(what, orders) {
+  toast(`${what}: sending…`);
+  let problem;
+  for (const { verb, body } of orders) problem ||= await send(verb, body);
+  toast(problem ? "" : `${what}: accepted.`);
+  if (problem) ask(`${what}: not confirmed`, problem);
+  return !problem;
 }
 
 // `confirm` resolves to more fields of the order, or to nothing if the operator goes back.
 function orderButton(text, verb, order, confirm = () => ({}), what = `${text} ${order.robot ?? (order.tasks ?? order.robots)[0]}`, then = () => {}) {
   const click = async () => {
     const more = await confirm();
-    if (!more) return;
-    toast(`${what}: sending…`);
-    const problem = await send(verb, { ...order, ...more });
-    toast(problem ? "" : `${what}: accepted.`);
-    if (problem) ask(`${what}: not confirmed`, problem);
-    else then();
+    if (more && await carryOut(what, [{ verb, body: { ...order, ...more } }])) then();
   };
-  const isDrastic = verb === "cancel" || order.all;
+  const isDrastic = verb === "cancel" || verb === "kill" || order.all;
   return mayOrder(verb) ? el("button", { type: "button", class: isDrastic && "danger", "data-key": what, disabled: connection.failures > 0, click }, text) : null;
 }
 
@@ -83,12 +89,12 @@ const loadText = ({ robot, task, load, certain, at }) =>
   `${robot} ${certain ? "carries" : "may carry"} the load of ${task ?? "finished tasks"} (${load.join(", ")}), at ${placeText(at)}`;
 
 function clearButton({ robot, task }) {
-  const confirm = sure(`Is the load off ${robot}?`, "The robot gets its room back, and does not go on with the task. Another robot would look for the load at the first stop.", "Clear the load");
+  const confirm = sure(`Is the load off ${robot}?`, "The robot's capacity is free again, and it does not go on with the task. Another robot would look for the load at the first stop.", "Clear the load");
   return orderButton("Clear load", "clear", { robot, task }, confirm);
 }
 
 function deliveredButton({ robot, task }) {
-  const confirm = sure(`Is the load of ${task} at its last stop?`, `${robot} gets its room back, and the task is done.`, "It is delivered");
+  const confirm = sure(`Is the load of ${task} at its last stop?`, `The capacity of ${robot} is free again, and the task is done.`, "It is delivered");
   return orderButton("Delivered by hand", "clear", { robot, task, delivered: true }, confirm, `Delivered by hand: ${task}`);
 }
 
@@ -102,7 +108,7 @@ function strandedLoads(fit) {
 }
 
 const sureOut = (robot, resource) => sure(`Is ${robot} out of ${resource}?`, "The next robot drives in at once.", "It is out");
-const freeButton = ({ resource, robot }) => orderButton(`Free from ${robot}`, "free", { resource, robot }, sureOut(robot, resource), `Free ${resource} from ${robot}`);
+const freeButton = ({ resource, robot }) => orderButton(`Release ${resource}`, "free", { resource, robot }, sureOut(robot, resource), `Release ${resource}, held by ${robot}`);
 
 // A hold ends when a person says so. The place of a silent robot is kept until a person has looked.
 function resourceButtons({ name: resource, holders }) {
@@ -117,7 +123,7 @@ const openButton = (name) => orderButton("Open", "floor", { open: name }, sure(`
 
 function removeButton(robot) {
   const confirm = sure(`Is ${robot} off the floor?`, "Other robots will drive through the place where it was.", "It is off the floor");
-  return orderButton("Free its floor", "floor", { remove: robot }, confirm, `Free the floor of ${robot}`);
+  return orderButton("Release its area", "floor", { remove: robot }, confirm, `Release the area of ${robot}`);
 }
 
 function retireButton(robot) {
@@ -149,5 +155,6 @@ function robotButtons(robot) {
     robot.drain ? orderButton("Return to service", "drain", { ...order, undo: true }) : orderButton("Drain", "drain", order, drain),
     isHalted(robot) && !haltsOf(robot.name).some(({ locked }) => locked) ? resumeButton([robot.name]) : null,
     haltButton(robot),
+    answers ? killButton(robot.name) : null,
     mayOrder("halt") ? note("Halt is no emergency stop.") : null);
 }

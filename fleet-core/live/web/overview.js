@@ -6,7 +6,7 @@ const LEVELS = {
 };
 
 function renderOverview() {
-  for (const part of [renderHead, renderFigures, renderHalts, renderAlerts, renderRollout, renderResources, renderTraffic, renderCells, renderWitnesses, renderLogs]) part();
+  for (const part of [renderHead, renderBanner, renderFigures, renderHints, renderHalts, renderAlerts, renderRollout, renderResources, renderTraffic, renderCells, renderWitnesses, renderAuctions]) part();
 }
 
 function renderHead() {
@@ -19,7 +19,6 @@ function renderHead() {
   $("new-task").hidden = !mayOrder("submit");
   $("new-place").hidden = !mayOrder("place") || !data.map;
   $("close-area").hidden = !mayOrder("floor") || !state.fleet.floor;
-  $("export").hidden = !hasHistory();
   $("fleet-orders").hidden = false;
   update($("fleet-orders"), fleetButtons());
 }
@@ -28,10 +27,12 @@ function renderFigures() {
   const { submitted = 0, open = 0, held = 0, running = 0, done = 0, failed = 0 } = state.fleet.phases;
   const online = [...state.robots.values()].filter(({ silence }) => silence === null).length;
   const all = expectedRobots();
-  const figure = (name, value, isBad, more) => el("div", { class: "card" }, el("dt", {}, name), el("dd", { class: isBad && "late" }, count(value), more));
+  const blocked = [...state.robots.values()].filter(({ condition }) => condition === "blocked").length;
+  const figure = (name, value, isBad, more) => el("div", {}, el("dt", {}, name), el("dd", { class: isBad && "late" }, count(value), more));
   update($("figures"),
-    figure("Robots", online, online < all, el("small", {}, ` of ${all}`)), figure("Open", open, false, submitted ? el("small", {}, ` and ${count(submitted)} submitted`) : null),
-    figure("Held", held), figure("Running", running), figure("Done", done), figure("Failed", failed, failed > 0));
+    figure("Robots", online, online < all, el("small", {}, ` of ${all}`)), figure("Blocked", blocked, blocked > 0),
+    figure("Open", open, false, submitted ? el("small", { title: "Submitted, and not yet accepted" }, ` + ${count(submitted)}`) : null),
+    figure("Assigned", held), figure("Running", running), figure("Done", done), figure("Failed", failed, failed > 0));
 }
 
 function renderRollout() {
@@ -51,7 +52,7 @@ function renderRollout() {
 function renderCells() {
   const { cells = [], level = "OK" } = state.fleet;
   const row = ({ name, level, ok, total }) => [
-    el("dt", {}, mark(LEVELS[level].colour, "round", `Cell ${name}`)),
+    el("dt", {}, mark(LEVELS[level].colour, "round", cells.length === 1 && name === "default" ? "All programs" : `Group ${name}`)),
     el("dd", {}, LEVELS[level].text, " ", el("small", {}, `(${ok} of ${plural(total, "program")} OK)`)),
   ];
   $("cells-panel").hidden = cells.length === 0;
@@ -62,18 +63,16 @@ function renderCells() {
 function renderWitnesses() {
   const row = ({ name, silent, link }) => [
     el("dt", {}, mark(silent ? "cut_off" : "work", silent ? "ring" : "round", name)),
-    el("dd", {}, silent ? "silent" : name === state.fleet.leader ? el("b", {}, "leads") : "follows", " ", el("small", {}, silent ? null : linkText(link))),
+    el("dd", {}, silent ? "silent" : name === state.fleet.leader ? el("b", {}, "leads") : "follows", " ", el("small", {}, silent ? null : linkText(link)), " ", silent ? null : killButton(name, true)),
   ];
   update($("witnesses"), state.fleet.witnesses.map(row));
 }
 
 const logLine = (key, t, ...content) => el("li", { "data-key": key }, el("time", {}, clock(t)), el("span", {}, ...content));
 
-function renderLogs() {
-  const { auctions, events } = state.fleet;
+function renderAuctions() {
   const award = (one) => logLine(one.task, one.closed, taskLink(one.task), " to ", robotLink(one.winner), el("br"), el("small", {}, awardText(one)));
-  update($("auctions"), auctions.map(award));
-  update($("events"), events.map(({ at, kind, name, text }) => logLine(`${at} ${name}`, at, linkTo(kind)(name), ` ${text}`)));
+  update($("auctions"), state.fleet.auctions.map(award));
 }
 
 function renderResources() {

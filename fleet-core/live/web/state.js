@@ -1,7 +1,7 @@
 // The state of the page: the server's last answers and the selection. Also the functions that format this state.
 
 const data = {}; // the site: it changes only with the server
-const state = { user: null, fleet: null, robots: new Map(), stops: [], tasks: null, day: null, selected: null, detail: undefined, story: null, found: null };
+const state = { user: null, fleet: null, robots: new Map(), stops: [], tasks: null, day: null, selected: null, detail: undefined, story: null, found: null, timeline: null };
 
 // The symbol for each state of a robot. The server gives the words, which are those of `fleetctl`.
 const CONDITIONS = {
@@ -40,7 +40,11 @@ const robotLink = linkTo("robot");
 const taskLink = linkTo("task");
 // Long names often differ only at their ends. So where room is short, their middle gives way.
 const TAIL = 6;
-const squeezed = (name) => el("span", { class: "squeezed", title: name }, [[0, -TAIL], [-TAIL]].map((part) => el("span", {}, [...name].slice(...part).join(""))));
+function squeezed(name) {
+  const letters = [...name];
+  const parts = letters.length > 2 * TAIL ? [el("span", {}, letters.slice(0, -TAIL).join("")), letters.slice(-TAIL).join("")] : name;
+  return el("span", { class: "squeezed", title: name }, parts);
+}
 const squeezedLink = (kind, name) => link(squeezed(name), () => select(kind, name), { "aria-label": name });
 const shortened = (name, most = 20) => ([...name].length > most ? [...name].toSpliced(most - TAIL - 1, [...name].length - most + 1, "…").join("") : name);
 const mark = (colour, shape, text) => el("span", { class: "mark" }, swatch(colour, shape), text);
@@ -48,7 +52,7 @@ const priorityMark = (task) => mark(task.priority, "diamond", capital(task.prior
 const shapeOf = (symbol) => SYMBOLS[symbol] ?? "round";
 const robotMark = (robot) => mark(robot.symbol, shapeOf(robot.symbol), activityText(robot));
 const activityText = (robot) => (robot.silence === null ? capital(robot.condition) : `Silent ${roughly(robot.silence)}`);
-const phaseText = (task) => capital(task.phase);
+const phaseText = ({ phase }) => (phase === "held" ? "Assigned" : capital(phase));
 const percent = (share) => (share === null ? null : `${Math.round(share * 100)} %`);
 
 // What keeps a robot from normal service, beside its state.

@@ -11,9 +11,6 @@ const LOADS = { cleared: "Load taken off ", delivered: "Load delivered by hand, 
 const REPLANNED = "another robot is to do it";
 const wordFor = (words, key) => (Object.hasOwn(words, key) ? words[key] : undefined);
 
-// The simulator has no history.
-const hasHistory = () => !data.speed;
-
 // A search of the whole history is much work for the server. So a story that is known is only brought up to date.
 async function askStory(task) {
   const known = [state.story, state.found].find((story) => story?.task === task);
@@ -24,7 +21,7 @@ async function askStory(task) {
   return { task, read, events: [...(known?.events.filter(({ at }) => at < since) ?? []), ...events].slice(0, STORY) };
 }
 
-const loadStory = loader(() => (hasHistory() && state.selected?.kind === "task" ? state.selected.asked : undefined), (story) => {
+const loadStory = loader(() => (state.selected?.kind === "task" ? state.selected.asked : undefined), (story) => {
   state.story = story;
   renderInspector();
 }, STORY_FRESH, askStory);
@@ -39,7 +36,7 @@ function eventText(event) {
   const words = {
     submitted: ["Submitted"], awarded: ["Given to ", who], started: ["Started by ", who], stop: [`Stop ${stop + 1} done`, action ? `: ${action}` : ""],
     load: [how || "Load changed on ", who], stranded: ["Load stranded on ", who], reopened: ["Open again"], impossible: ["No robot can do it"],
-    order: [isSubmission(event) ? "Submitted" : `Order: ${wordFor(ORDERS, action) ?? action}`],
+    order: [isSubmission(event) ? "Submitted" : `Command: ${wordFor(ORDERS, action) ?? action}`],
     done: robot ? ["Done by ", who] : [event.isByHand ? "Done by hand" : "Done"], failed: ["Failed"], cancelled: ["Cancelled"],
   };
   return [...(wordFor(words, what) ?? [what]), site ? ` at ${site}` : "", amounts && ` (${amounts})`, reason && !how ? `: ${reason}` : ""];
@@ -61,7 +58,8 @@ const DAY = new Intl.DateTimeFormat("en-GB", { dateStyle: "medium" });
 function storyPart() {
   if (!state.story?.events.length) return null;
   const [{ task }, events] = [state.story, told(state.story.events)];
-  const day = (event) => event && DAY.format(event.at * 1000);
+  // A simulation has no calendar.
+  const day = (event) => (event && !data.speed ? DAY.format(event.at * 1000) : undefined);
   const line = (event, k) => [
     day(event) === day(events[k - 1]) ? null : el("li", { class: "day", "data-key": `day ${k}` }, day(event)),
     logLine(k, event.at, eventText(event), event.by ? el("b", {}, `, by ${event.by}`) : null),
@@ -82,15 +80,15 @@ async function exportHistory(filter) {
 }
 
 async function exportAll() {
-  const days = await ask("Export the history", "The file has the events of all tasks, as CSV. How far back?", { 1: "24 hours", 7: "7 days", 30: "30 days" });
-  if (days) exportHistory({ since: Math.floor(state.fleet.now - days * 86400) });
+  const days = await ask("Export the history", "The file has all events of tasks, halts, closures and incidents, as CSV. How far back?", { 1: "24 hours", 7: "7 days", 30: "30 days" });
+  if (days) exportHistory({ what: "all", since: Math.floor(state.fleet.now - days * 86400) });
 }
 
 // The name in the search, if the list lacks it. To read the history takes time, so this waits for a pause in the typing.
 function missingTask() {
   const name = $("find").value.trim();
   const isListed = state.tasks?.rows.some((task) => task.name === name);
-  return hasHistory() && list.kind === "task" && name && !isListed && performance.now() > list.typed + PERIOD / 2 ? name : undefined;
+  return isShownList("task") && name && !isListed && performance.now() > list.typed + PERIOD / 2 ? name : undefined;
 }
 
 const loadFound = loader(missingTask, (story) => {
@@ -104,5 +102,5 @@ function foundRow(columns) {
   if (!events.length || task !== missingTask()) return null;
   const last = events.findLast(({ what }) => hasEnded({ phase: what })) ?? events.at(-1);
   return el("tr", { "data-key": `history ${task}`, click: () => select("task", task) },
-    el("td", { colspan: columns, class: "found" }, taskLink(task), ` is in the history: ${last.what}, ${DAY.format(last.at * 1000)}, ${clock(last.at)}`));
+    el("td", { colspan: columns, class: "found" }, taskLink(task), ` is in the history: ${last.what}, ${data.speed ? "" : `${DAY.format(last.at * 1000)}, `}${clock(last.at)}`));
 }

@@ -1,8 +1,12 @@
 // The lists of tasks and robots. The server filters and sorts the tasks, since there may be very many.
 
-const list = { kind: "task", page: 0, typed: 0 };
-const TABS = { task: "show-tasks", robot: "show-robots", day: "show-day" };
+// The lists lie folded below the map until somebody asks for one.
+const list = { kind: "task", isOpen: false, page: 0, typed: 0 };
+const isShownList = (kind) => list.isOpen && list.kind === kind;
+const TABS = { task: "show-tasks", robot: "show-robots", timeline: "show-timeline", day: "show-day" };
 const ROBOTS_A_PAGE = 25;
+// A search looks for tasks at no more than this many places.
+const PLACES_SEARCHED = 500;
 const byName = new Intl.Collator("en", { numeric: true }).compare;
 
 // The title of a column, its cell, and whether a phone shows it. The style sheet has the widths.
@@ -10,12 +14,12 @@ const COLUMNS = {
   task: [
     ["Task", (task) => el("span", { class: "mark" }, priorityDiamond(task), squeezedLink("task", task.name)), true],
     ["State", phaseText, true],
-    ["Robot", ({ robot }) => robot && squeezedLink("robot", robot)],
+    ["Robot", ({ robot }) => robot && squeezedLink("robot", robot), true],
     ["From", ({ from }) => placeCell(from)],
     ["To", ({ to }) => placeCell(to), true],
-    ["Ends", endCell, true],
+    ["Ends", endCell],
     ["Due", dueCell],
-    ["Remark", (task) => remarkCell(capital(reasonText(task)?.replace(`its robot ${task.robot}`, "robot") ?? ""))],
+    ["Remark", (task) => remarkCell(capital(reasonText(task)?.replace(`its robot ${task.robot}`, "robot") ?? "")), true],
   ],
   robot: [
     ["Robot", ({ name }) => squeezedLink("robot", name), true],
@@ -23,7 +27,7 @@ const COLUMNS = {
     ["Battery", ({ battery }) => percent(battery), true],
     ["Tasks", ({ tasks }) => tasks],
     ["Position", ({ at }) => placeCell(at)],
-    ["Remark", (robot) => remarkCell(remarks(robot).join(" · "))],
+    ["Remark", (robot) => remarkCell(remarks(robot).join(" · ")), true],
   ],
 };
 
@@ -45,9 +49,12 @@ function dueCell(task) {
 }
 
 function taskQuery() {
-  if (list.kind !== "task") return undefined;
+  if (!isShownList("task")) return undefined;
+  const text = $("find").value.trim().toLowerCase();
+  const named = text ? data.places.filter(([name, at]) => at && name.toLowerCase().includes(text)).slice(0, PLACES_SEARCHED) : [];
+  const places = named.map(([, at]) => at.map((metres) => Math.round(metres * 100)));
   const phases = $("by-phase").value.split(" ").filter(Boolean);
-  return { tasks: { phases, priority: $("by-priority").value || null, text: $("find").value, page: list.page } };
+  return { tasks: { phases, priority: $("by-priority").value || null, text, places, page: list.page } };
 }
 
 const loadTasks = loader(taskQuery, (tasks) => {
@@ -69,12 +76,12 @@ function robotPage() {
 
 function renderTable() {
   const { kind } = list;
-  const content = kind === "robot" ? robotPage() : kind === "task" && state.tasks;
+  const content = isShownList("robot") ? robotPage() : isShownList("task") && state.tasks;
   if (!content) return;
   const { rows, total, page, pages } = content;
   const columns = COLUMNS[kind].filter(([title]) => title !== "Due" || rows.some(({ due }) => due !== null));
   const row = (item) => {
-    const click = (event) => { if (!event.target.closest("button")) select(kind, item.name); };
+    const click = (event) => { if (!event.target.closest("button") && getSelection().isCollapsed) select(kind, item.name); };
     const cells = columns.map(([title, cell, isMajor]) => el("td", { class: !isMajor && "minor", "data-key": title }, cell(item)));
     return el("tr", { "data-key": item.name, class: isSelected(kind, item.name) && "selected", click }, cells);
   };
@@ -87,15 +94,29 @@ function renderTable() {
   Object.assign($("page-next"), { disabled: page + 1 === pages, onclick: () => showList(kind, page + 1) });
 }
 
-function showList(kind, page) {
+function showList(kind, page, isOpen = true) {
   if (kind !== list.kind) $("find").value = "";
-  Object.assign(list, { kind, page });
-  for (const [one, id] of Object.entries(TABS)) $(id).setAttribute("aria-pressed", one === kind);
-  $("day").hidden = kind !== "day";
-  $("table").hidden = $("find").hidden = $("pager").hidden = kind === "day";
-  $("by-phase").hidden = $("by-priority").hidden = kind !== "task";
-  $("table").parentElement.scrollTop = 0;
-  render();
+  Object.assign(list, { kind, page, isOpen });
+  for (const [one, id] of Object.entries(TABS)) $(id).setAttribute("aria-pressed", isShownList(one));
+  const isTable = kind === "task" || kind === "robot";
+  const shown = {
+    "list-content": isOpen, table: isTable, find: isTable, pager: isOpen && isTable, "by-phase": isShownList("task"), "by-priority": isShownList("task"),
+    timeline: kind === "timeline", "by-kind": isShownList("timeline"), export: isShownList("timeline"), day: kind === "day",
+  };
+  for (const [id, is] of Object.entries(shown)) $(id).hidden = !is;
+  $("fold").setAttribute("aria-expanded", isOpen);
+  update($("fold"), isOpen ? "Hide the list" : "Show the list");
+  $("list-content").scrollTop = 0;
+  if (state.fleet) render();
+}
+
+// Enter opens the only match of a search, or the one whose name was typed in full.
+async function openMatch() {
+  const [{ kind }, text] = [list, $("find").value.trim()];
+  showList(kind, 0);
+  const { rows = [] } = kind === "robot" ? robotPage() : await request("api/view", taskQuery()).catch(() => ({}));
+  const match = rows.length === 1 ? rows[0] : rows.find(({ name }) => name === text);
+  if (match) select(kind, match.name);
 }
 
 const priorityOptions = (chosen) => PRIORITIES.map((name) => el("option", { value: name, selected: name === chosen }, capital(name)));
@@ -105,5 +126,8 @@ function startTables() {
   for (const [kind, id] of Object.entries(TABS)) $(id).addEventListener("click", () => showList(kind, 0));
   for (const id of ["find", "by-phase", "by-priority"]) $(id).addEventListener("input", () => showList(list.kind, 0));
   $("find").addEventListener("beforeinput", () => { list.typed = performance.now(); });
-  $("export").addEventListener("click", exportAll);
+  $("find").addEventListener("keydown", ({ key }) => key === "Enter" && openMatch());
+  $("fold").addEventListener("click", () => showList(list.kind, list.page, !list.isOpen));
+  // A phone scrolls, so there the list takes nothing from the map.
+  showList("task", 0, isOneColumn());
 }

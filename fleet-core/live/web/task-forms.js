@@ -18,7 +18,31 @@ function draftActions() {
 // The task of the form. It is kept until the form changes, so that a second try is the same task, with the same due time.
 let draft = null;
 
+// How many letters must be added, removed or replaced to turn one name into the other.
+function editDistance(from, to) {
+  let row = Array.from({ length: to.length + 1 }, (_, k) => k);
+  for (let i = 0; i < from.length; i += 1) {
+    const next = [i + 1];
+    for (let k = 0; k < to.length; k += 1) next.push(Math.min(next[k] + 1, row[k + 1] + 1, row[k] + Number(from[i] !== to[k])));
+    row = next;
+  }
+  return row.at(-1);
+}
+
+// A task may name a robot that joins later, so the form only asks. Returns whether the operator goes on.
+async function checkRobot(field) {
+  const name = field.value.trim();
+  if (!name || state.robots.has(name)) return true;
+  const distance = (other) => editDistance(name.toLowerCase(), other.toLowerCase());
+  const [nearest] = [...state.robots.keys()].filter((other) => distance(other) <= 2).sort((a, b) => distance(a) - distance(b));
+  const answer = await ask(`No robot ${name} is known.${nearest ? ` Did you mean ${nearest}?` : ""}`, `A task for ${name} waits until a robot of that name joins.`,
+    { ...nearest && { nearest: `Use ${nearest}` }, keep: `Keep ${name}` });
+  if (answer === "nearest") enter(field, nearest);
+  return Boolean(answer);
+}
+
 async function submitDraft() {
+  if (!draft && !await checkRobot(form.robot)) return;
   const work = draftActions();
   if (work.length > draftStops().length) return showProblem(form, "There are more actions than stops.");
   const [load, last] = [Number(form.load.value), draftStops().length - 1];
@@ -33,7 +57,9 @@ async function submitDraft() {
   const task = draft;
   const unknown = task.stops.findIndex(({ site, level }) => (site && !data.places.length) || (level && !data.levels.length));
   if (unknown >= 0) return showProblem(form, `Stop ${unknown + 1}: write x, y in metres, as 4.5, 12`);
-  const reword = (problem) => problem.replace("tasks[0].", "").replace(/^id:/, "Name:").replace(/^robot:/, "Robot:").replace(/^stops\[(\d+)\][.\w]*/, (_, k) => `Stop ${Number(k) + 1}`);
+  const reword = (problem) => problem.replace("tasks[0].", "").replace(/^id:/, "Name:").replace(/^robot:/, "Robot:")
+    .replace(/To change that task, run fleetctl .*/, "Choose another name, or select that task to change or cancel it.")
+    .replace(/^stops\[(\d+)\][.\w]*/, (_, k) => `Stop ${Number(k) + 1}`);
   if (!await sendForm(form, "submit", { tasks: [task] }, reword)) return;
   toast(`${task.id} is submitted.`);
   select("task", task.id);
@@ -64,6 +90,7 @@ function openChangeForm(task) {
 
 // The order has only what differs, so that it undoes no change that somebody else has made meanwhile.
 async function submitChange() {
+  if (changeForm.robot.value.trim() !== unchanged.only_for && !await checkRobot(changeForm.robot)) return;
   const differing = (value, before) => (value === before ? undefined : value);
   const change = {
     priority: differing(changeForm.priority.value, unchanged.priority), robot: differing(changeForm.robot.value.trim() || null, unchanged.only_for),

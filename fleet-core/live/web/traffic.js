@@ -62,7 +62,7 @@ function renderTraffic() {
   const wait = ({ robot, seconds, other, why }) => el("li", { "data-key": `robot ${robot}` },
     robotLink(robot), other ? [" waits for ", robotLink(other)] : ` ${why ?? "waits"}`, " ", el("small", {}, `(${roughly(seconds)})`));
   update($("traffic"),
-    el("li", { "data-key": "all" }, `${count(ways.length)} with a granted way, ${count(waits.length)} waiting`),
+    el("li", { "data-key": "all" }, `${plural(ways.length, "robot")} on a reserved path, ${count(waits.length)} waiting`),
     closures.map(([name]) => el("li", { "data-key": `closure ${name}` }, mark("broken", "box", `${name} is closed`), " ", openButton(name))),
     caught.map(([robot, name]) => el("li", { "data-key": `caught ${robot} ${name}` }, robotLink(robot), ` is inside ${name}, or may be too near to stop`)),
 

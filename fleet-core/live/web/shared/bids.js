@@ -2,20 +2,26 @@
 // The page defines `data.terms`, `robotName`, `robotLink` and `clock`.
 
 function auctionBody(auction) {
-  const bids = [...auction.bids].sort((a, b) => a[1] - b[1]);
-  const used = data.terms.map((_, i) => i).filter((i) => bids.some((bid) => bid[2][i]));
+  const bids = auction.bids.map((bid, k) => [...bid, auction.parts?.[k]]).sort((a, b) => a[1] - b[1]);
+  const used = [...new Set(bids.flatMap(partsOf).map(({ name }) => name))];
+  const label = (name) => (auction.parts && name === "flowtime" ? "time" : name);
   return [
     el("p", { class: "why" }, sentence(auction, bids)),
     auction.note ? el("p", { class: "note" }, auction.note) : null,
-    used.length ? el("ul", { class: "legend", "aria-label": "Terms" }, used.map((i) => legendItem(termColour(i), "", data.terms[i]))) : null,
+    used.length ? el("ul", { class: "legend", "aria-label": "Terms" }, used.map((name) => legendItem(termColour(name), "", label(name)))) : null,
     bidList(auction, bids),
-    auction.left_out ? el("p", { class: "note" }, `${plural(auction.left_out, "dearer bid")} not listed.`) : null,
+    auction.parts && used.includes("flowtime") ? el("p", { class: "note" }, "The lowest bid wins. Its time counts from the task's release, and includes any delay to the robot's other tasks.") : null,
+    auction.left_out ? el("p", { class: "note" }, `${plural(auction.left_out, "higher bid")} not listed.`) : null,
     silentAndDeclined(auction),
     el("p", { class: "note" }, `Asked at ${clock(auction.opened)}, decided ${span(auction.closed - auction.opened)} later.`),
   ].filter(Boolean);
 }
 
-const termColour = (i) => `c${i % 8}`;
+// Urgency is no term of the objective, and takes the colour after theirs.
+const termColour = (name) => `c${data.terms.includes(name) ? data.terms.indexOf(name) % 8 : 7}`;
+
+// A bid is its robot, its cost, the values of the terms, and the parts in words if the server has sent those.
+const partsOf = ([, , values, parts]) => parts ?? values.map((value, i) => ({ name: data.terms[i] ?? `term ${i + 1}`, points: value })).filter((part) => part.points);
 
 // "Robot 12 won with 38.2 points: 31.0 travel + 7.2 flowtime; next best robot 7 with 41.5 points."
 function sentence(auction, bids) {
@@ -44,8 +50,8 @@ function nobody({ declined, silent }, bids) {
 
 // The terms of a bid that are not zero, in words.
 function terms(bid) {
-  const parts = bid[2].map((value, i) => [value, data.terms[i] ?? `term ${i + 1}`]).filter(([value]) => value);
-  return parts.map(([value, name], i) => `${i === 0 ? (value < 0 ? "−" : "") : value < 0 ? " − " : " + "}${number(Math.abs(value))} ${name}`).join("");
+  if (bid[3]) return bid[3].map(({ words, points: value }) => `${words} (${number(value)})`).join(", ");
+  return partsOf(bid).map(({ points: value, name }, i) => `${i === 0 ? (value < 0 ? "−" : "") : value < 0 ? " − " : " + "}${number(Math.abs(value))} ${name}`).join("");
 }
 
 function bidList(auction, bids) {
@@ -62,8 +68,9 @@ function bidList(auction, bids) {
 }
 
 function bidItem(bid, won, widest) {
-  const [robot, cost, values] = bid;
-  const parts = values.map((value, i) => (value > 0 ? el("span", { swatch: termColour(i), share: value / widest, title: `${data.terms[i]} ${number(value)}` }) : null));
+  const [robot, cost] = bid;
+  const parts = partsOf(bid).map(({ name, words = name, points: value }) => (
+    value > 0 ? el("span", { swatch: termColour(name), share: value / widest, title: `${words} ${number(value)}` }) : null));
   if (!parts.some(Boolean)) parts.push(el("span", { swatch: "c6", share: Math.max(cost, 0) / widest }));
   return el("li", { class: won ? "bid won" : "bid" },
     el("div", { class: "line" }, el("span", {}, robotLink(robot), won ? el("span", { class: "badge" }, "won") : null), el("b", {}, points(cost))),

@@ -1,4 +1,4 @@
-// The floor: its view, its gestures, and the symbols on it. The page defines `area`, `wallsLeft()`, and `map`, `chargers`, `places` and `levels` in `data`.
+// The floor: its view, its gestures, and the symbols on it. The page defines `area`, `wallsCorner()`, and `map`, `chargers`, `places` and `levels` in `data`.
 
 const SYMBOLS = { broken: "cross", cut_off: "ring" };
 const mapCanvas = $("map");
@@ -63,8 +63,8 @@ function scaleMap(width, height) {
 function drawGround(context) {
   if (data.map) {
     context.imageSmoothingEnabled = mapView.scale * data.map.cell < 1;
-    const [w, h] = [data.map.columns * data.map.cell * mapView.scale, (area.top - area.bottom) * mapView.scale];
-    context.drawImage(wallPicture(), toX(wallsLeft()), toY(area.top), w, h);
+    const [[left, top], size] = [wallsCorner(), data.map.cell * mapView.scale];
+    context.drawImage(wallPicture(), toX(left), toY(top), data.map.columns * size, data.map.rows.length * size);
     drawKeepOut(context);
   }
   context.strokeStyle = colours.line;
@@ -91,8 +91,8 @@ function drawGround(context) {
 function drawKeepOut(context) {
   if (!keepOut) return;
   const size = data.map.cell * mapView.scale;
-  const path = new Path2D();
-  path.addPath(keepOut, new DOMMatrix([size, 0, 0, size, toX(wallsLeft()), toY(area.top)]));
+  const [path, [left, top]] = [new Path2D(), wallsCorner()];
+  path.addPath(keepOut, new DOMMatrix([size, 0, 0, size, toX(left), toY(top)]));
   context.save();
   Object.assign(context, { fillStyle: hatching(), globalAlpha: 0.5 });
   context.fill(path);

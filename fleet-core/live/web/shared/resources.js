@@ -29,6 +29,6 @@ function resourceItem(resource, buttons = null) {
   const line = (label, users, rest) => (users.length ? el("div", { class: "users" }, el("small", {}, label), " ", el("div", {}, users.map((user) => el("div", {}, who(user), turn(user))), rest)) : null);
   const more = waiting.length > QUEUE_SHOWN ? `and ${waiting.length - QUEUE_SHOWN} more` : null;
   return el("li", { "data-key": name },
-    el("span", { class: "mark" }, swatch(resourceColour(resource)), el("b", {}, name), el("small", {}, `${kind}, ${holders.length} of ${capacity}`)),
+    el("span", { class: "mark" }, swatch(resourceColour(resource)), el("b", {}, name), el("small", {}, `${kind === name ? "" : `${kind}, `}${holders.length} of ${capacity} in use`)),
     line("Held by", holders, null), line("Waiting:", waiting.slice(0, QUEUE_SHOWN), more), buttons);
 }

@@ -6,8 +6,8 @@ let theme = "system";
 function setTheme(name, keep) {
   theme = THEMES[name] ? name : "system";
   root.dataset.theme = theme === "system" ? (darkSystem.matches ? "dark" : "light") : theme;
-  $("theme").querySelector("span").textContent = THEMES[theme];
-  $("theme").setAttribute("aria-label", `Colours: ${THEMES[theme].toLowerCase()}`);
+  $("theme").querySelector("span").textContent = `Theme: ${THEMES[theme].toLowerCase()}`;
+  $("theme").setAttribute("aria-label", `Theme: ${THEMES[theme].toLowerCase()}`);
   readColours();
   changed();
   if (keep) remember(theme);
