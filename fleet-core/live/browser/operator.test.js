@@ -9,11 +9,14 @@ const { file, finish, fleetctl, open, sleep, start, submit, until } = require(".
 const LONG = "humanoid-line-a-07";
 let site, traffic, page;
 
-// Where a point of the shown level is on the canvas. A level is 41 by 25 metres, and the page draws a rim around its floor.
+// Where a point of the shown level is on the canvas. The page fits the free floor with a rim of 0.25 m. That floor reaches from
+// (1, 1) to y = 24, and to these x.
+const RIGHT = { ground: 40, mezzanine: 36 };
 async function pixelOf(x, y) {
+  const right = RIGHT[await page.textContent("#levels [aria-pressed=true] span")];
   const { width, height } = await page.locator("#map").boundingBox();
-  const scale = Math.min(width / 41.5, height / 25.5);
-  return { x: width / 2 + (x - 20.5) * scale, y: height / 2 - (y - 12.5) * scale };
+  const scale = Math.min(width / (right - 0.5), height / 23.5);
+  return { x: width / 2 + (x - (1 + right) / 2) * scale, y: height / 2 - (y - 12.5) * scale };
 }
 const clickMap = async (x, y) => page.click("#map", { position: await pixelOf(x, y) });
 

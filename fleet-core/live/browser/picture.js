@@ -146,7 +146,7 @@ async function incident() {
   const { url, robots } = await startFleet("south-plant", settings, { "amr-1": 'site = "goods-in"\ncapacity = [10]', "amr-2": "at = [33.5, 12.5]\ncapacity = [10]" });
   await send(`${url}/v1/orders/submit`, { tasks: [{ id: "4711", stops: [{ site: "goods-in", load: [5] }, { site: "packing", load: [-5] }] }] });
   const page = await open(`${url}/#task=4711`);
-  await page.shows("#inspector", "goods-in · done");
+  await page.shows("#inspector", "goods-in · picks up 5 · done");
   await robots["amr-1"].end("SIGKILL");
   await page.select({ robot: "amr-1" });
   await page.button("Halt nearby robots").click();

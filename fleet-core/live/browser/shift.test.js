@@ -123,7 +123,7 @@ function shift(viewport) {
   test("a dead robot with a load is one incident, whose steps lead to the task done by another", async () => {
     await order("drain", { robots: ["quick"] });
     await submit(page, { task: "4711", robot: "", stops: "shelf\npack", load: "1" });
-    await page.shows("#inspector", /Robotslow.*Stop 1shelf · done/);
+    await page.shows("#inspector", /Robotslow.*Stop 1shelf · picks up 1 · done/);
     await page.select({ robot: "slow" });
     await page.shows("#inspector", /Carries1 for 4711Capacity1Top speed1.0 m\/s/);
     await site.robots.slow.end("SIGKILL");
@@ -199,7 +199,7 @@ function shift(viewport) {
     const stops = [{ site: "aisle", load: [1] }, { site: "pack", service: 600 }, { site: "shelf", load: [-1] }];
     await order("submit", { tasks: [{ id: "wrong", stops }] });
     await page.select({ task: "wrong" });
-    await page.shows("#inspector", "Stop 1aisle · done");
+    await page.shows("#inspector", "Stop 1aisle · picks up 1 · done");
     await order("cancel", { tasks: ["wrong"] });
     await stepButton("robot:quick", "Send load to…").click();
     await page.getByLabel("Or to the place").selectOption("aisle");

@@ -339,7 +339,7 @@ pub(crate) struct Stop {
     pub(crate) done: bool,
     /// What the robot picks up (above 0) or puts down (below 0).
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub(crate) load: Vec<f64>,
+    pub(crate) load_change: Vec<f64>,
     /// The action with its parameters, as people write it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) action: Option<String>,

@@ -66,7 +66,7 @@ function carriedPart({ name, load_capacity: capacity, loads = [] }) {
 
 function taskDetails(task) {
   const why = reasonText(task);
-  const stop = ({ at, action, load, service, done, result }, i) => [
+  const stop = ({ at, action, load_change: load, service, done, result }, i) => [
     [`Stop ${i + 1}`, [placeText(at), action, load && loadChange(load), service && span(service), done && "done"].filter(Boolean).join(" · ")],
     [`Result ${i + 1}`, result],
   ];

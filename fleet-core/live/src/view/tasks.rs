@@ -107,7 +107,7 @@ impl View<'_> {
             at: position(stop.place),
             service: stop.service.as_secs_f64(),
             done: k < stops_done(record),
-            load: stop.load.amounts(),
+            load_change: stop.load.amounts(),
             action: task.action(k).map(ToString::to_string),
             result: results
                 .iter()

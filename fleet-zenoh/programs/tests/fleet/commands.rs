@@ -77,7 +77,7 @@ fn people_submit_list_watch_explain_and_cancel() {
 
     let output = fleet.ctl(&["explain", "a"]);
     assert!(
-        out(&output).contains("a is done, robot robot-") && out(&output).contains("travel "),
+        out(&output).contains("a is done, robot robot-") && out(&output).contains(" m to drive ("),
         "{}",
         out(&output)
     );
