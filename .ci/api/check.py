@@ -18,12 +18,11 @@ from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from crates import ROOT, Compiled, Json, Workspace, library_target, output
+from crates import CHECK, ROOT, Compiled, Json, Workspace, library_target, output
 from rustdoc import is_frozen, joined, public_items
 
 KNOWN = ".ci/semver-breaks.txt"
 FIRST = "f440f76"  # the release that the known breaks are against
-CHECK = ["rustc", "--emit=metadata"]
 DOCUMENT = ["rustdoc", "-Zunstable-options", "--output-format=json", "--document-private-items", "--document-hidden-items"]
 
 

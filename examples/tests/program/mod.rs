@@ -15,9 +15,9 @@ const PATIENCE: Duration = Duration::from_secs(900);
 pub(crate) fn program(name: &str) -> PathBuf {
     static BUILDING: Mutex<()> = Mutex::new(());
     let _one_at_a_time = BUILDING.lock().unwrap();
-    // target/<profile>/deps/simulate-<hash>
+    // target/<profile>/build/<package>/<hash>/out/simulate-<hash>
     let test = std::env::current_exe().expect("the test knows its own path");
-    let profile = test.ancestors().nth(2).expect("target/<profile>");
+    let profile = test.ancestors().nth(5).expect("target/<profile>");
     let file = format!("{name}{}", std::env::consts::EXE_SUFFIX);
     let program = profile.join("examples").join(file);
     let built = fs::metadata(&program).and_then(|data| data.modified());
