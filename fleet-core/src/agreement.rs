@@ -118,7 +118,7 @@ const LONGEST: Duration = Duration::from_secs(1 << 40);
 
 pub(crate) fn encode(value: &impl Serialize) -> Vec<u8> {
     // Settings are plain data in memory: serialising them into a growing vector cannot fail.
-    postcard::to_allocvec(value).expect("settings are serialisable")
+    postcard::to_vec(value).expect("settings are serialisable")
 }
 
 pub(crate) fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Option<T> {

@@ -62,7 +62,7 @@ pub fn encode(message: &Message) -> Vec<u8> {
     let mut frame = Vec::with_capacity(USUAL);
     frame.push(VERSION);
     // Every message is plain data in memory: serialising it into a growing vector cannot fail.
-    postcard::to_extend(message, frame).expect("messages are serialisable")
+    postcard::serialize_with_flavor(message, frame).expect("messages are serialisable")
 }
 
 /// Encodes `message` with as many of `results` as fit into `limit` bytes.
@@ -73,7 +73,7 @@ pub(crate) fn encode_detailed(message: &Message, results: &[StopResult], limit: 
         Some(*size)
     });
     let fitting = sizes.take_while(|size| *size <= limit).count();
-    postcard::to_extend(&results[..fitting], frame).expect("results are serialisable")
+    postcard::serialize_with_flavor(&results[..fitting], frame).expect("results are serialisable")
 }
 
 /// Encodes what earlier builds can read of `message`.
@@ -139,7 +139,7 @@ pub(crate) const fn untagged(frame: &[u8]) -> (Option<Tag>, &[u8]) {
 }
 
 pub(crate) fn encode_extension(kind: u8, message: &impl Serialize) -> Vec<u8> {
-    postcard::to_extend(message, alloc::vec![VERSION, kind]).expect("messages are serialisable")
+    postcard::serialize_with_flavor(message, alloc::vec![VERSION, kind]).expect("messages are serialisable")
 }
 
 pub(crate) fn decode_extension<T: DeserializeOwned>(frame: &[u8], limit: usize) -> Result<T, FrameError> {

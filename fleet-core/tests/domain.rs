@@ -197,7 +197,7 @@ where
         let invalid = T::try_from(spec.clone()).expect_err(&case);
         assert_eq!(&invalid.field, field, "{case}: {invalid}");
 
-        let bytes = postcard::to_allocvec(&spec).unwrap();
+        let bytes = postcard::to_vec(&spec).unwrap();
         postcard::from_bytes::<T>(&bytes).expect_err(&case);
         let json = serde_json::to_string(&spec).unwrap();
         let error = serde_json::from_str::<T>(&json).expect_err(&case).to_string();
@@ -258,7 +258,7 @@ fn ability_names_are_short_and_plain() {
         assert_eq!(Ability::new(bad).unwrap_err().field, "ability", "{bad:?}");
         let json = serde_json::to_string(bad).unwrap();
         assert!(serde_json::from_str::<Ability>(&json).is_err(), "{bad:?}");
-        let bytes = postcard::to_allocvec(bad).unwrap();
+        let bytes = postcard::to_vec(bad).unwrap();
         assert!(postcard::from_bytes::<Ability>(&bytes).is_err(), "{bad:?}");
     }
     assert_eq!(Ability::new("").unwrap_err().problem, Problem::Empty);
@@ -462,7 +462,7 @@ fn robot() -> impl Strategy<Value = Robot> {
 fn survives<T: Serialize + DeserializeOwned + PartialEq + Debug>(value: &T) -> Result<(), TestCaseError> {
     let json = serde_json::to_string(value).unwrap();
     prop_assert_eq!(&serde_json::from_str::<T>(&json).unwrap(), value, "{}", json);
-    let bytes = postcard::to_allocvec(value).unwrap();
+    let bytes = postcard::to_vec(value).unwrap();
     prop_assert_eq!(&postcard::from_bytes::<T>(&bytes).unwrap(), value);
     Ok(())
 }
@@ -492,7 +492,7 @@ proptest! {
         harm in vec((any::<prop::sample::Index>(), any::<u8>()), 1..4),
         cut in any::<prop::sample::Index>(),
     ) {
-        let mut bytes = postcard::to_allocvec(&task).unwrap();
+        let mut bytes = postcard::to_vec(&task).unwrap();
         let whole = bytes.len();
         for (at, byte) in harm {
             bytes[at.index(whole)] = byte;

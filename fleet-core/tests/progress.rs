@@ -403,7 +403,7 @@ fn a_task_keeps_its_interruptible_stops_in_frames_and_in_text() {
     let plain = task(1, Priority::Low, &[stop(0.0, 1), stop(1.0, 1)]);
     for task in [plain.clone(), plain.clone().with_heading(1, 0.5).unwrap()] {
         let task = task.interruptible(1).unwrap();
-        let bytes = postcard::to_extend(&task, Vec::new()).unwrap();
+        let bytes = postcard::to_vec(&task).unwrap();
         assert_eq!(postcard::from_bytes::<Task>(&bytes).unwrap(), task);
         let text = serde_json::to_string(&task).unwrap();
         assert_eq!(serde_json::from_str::<Task>(&text).unwrap(), task);

@@ -147,10 +147,8 @@ fn a_robot_drives_to_a_point_and_tells_where_it_is() {
     let (id, goal) = server.takes(&navigator, true);
     // Stamp, the frame `map`, x, y, z, a rotation of none, and no behavior tree.
     let numbers = |bytes: &[u8]| -> Vec<f64> {
-        bytes
-            .chunks_exact(8)
-            .map(|number| f64::from_le_bytes(number.try_into().unwrap()))
-            .collect()
+        let (numbers, _) = bytes.as_chunks();
+        numbers.iter().copied().map(f64::from_le_bytes).collect()
     };
     assert_eq!(goal[8..16], *b"\x04\0\0\0map\0");
     assert_eq!(numbers(&goal[16..72]), [3.0, 4.0, 0.0, 0.0, 0.0, 0.0, 1.0]);

@@ -97,7 +97,7 @@ impl Part for Updates {
                 if rollout.plan.check().is_err() {
                     rollout.plan = Plan::default();
                 }
-                let value = postcard::to_allocvec(&(FORMAT, rollout)).ok()?;
+                let value = postcard::to_vec(&(FORMAT, rollout)).ok()?;
                 turn.write_document(DOCUMENT, version, value).ok()?;
             }
         }

@@ -9,6 +9,6 @@ fuzz_target!(|bytes: &[u8]| {
         return;
     };
     assert_eq!(task.with_spec(task.clone().into_spec()).as_ref(), Ok(&task));
-    let again = postcard::to_allocvec(&task).expect("a task can be written");
+    let again = postcard::to_vec(&task).expect("a task can be written");
     assert_eq!(postcard::from_bytes::<Task>(&again).expect("and read"), task);
 });

@@ -74,7 +74,7 @@ impl<P: Part> Script for Rig<P> {
             && let Some(bytes) = outgoing.frame.strip_prefix(&[VERSION, P::KIND])
         {
             let message: P::Message = postcard::from_bytes(bytes).expect("the target's type");
-            assert_eq!(postcard::to_allocvec(&message).as_deref(), Ok(bytes));
+            assert_eq!(postcard::to_vec(&message).as_deref(), Ok(bytes));
         }
     }
 
@@ -144,7 +144,8 @@ impl<P: Part> Cluster<P> {
         let from = (at + 1 + which / NODES % (NODES - 1)) % NODES;
         match step % 8 {
             0 | 1 => {
-                let frame = postcard::to_extend(&P::message(input)?, vec![VERSION, P::KIND]).ok()?;
+                let frame =
+                    postcard::serialize_with_flavor(&P::message(input)?, vec![VERSION, P::KIND]).ok()?;
                 let is_read = self.receive(from, at, &frame);
                 assert!(
                     is_read || P::MAY_REFUSE,

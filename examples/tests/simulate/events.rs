@@ -189,7 +189,7 @@ fn a_changed_input_is_found_by_the_decisions_alone() {
     );
     sim.start_recording(id);
     sim.run(Time::from_secs(100), &mut ());
-    let mut bytes = postcard::to_allocvec(&sim.take_recording(id).unwrap()).unwrap();
+    let mut bytes = postcard::to_vec(&sim.take_recording(id).unwrap()).unwrap();
     let x = scenario.tasks[0].task.stops()[0].place.point().unwrap().x();
     let at = bytes
         .windows(8)

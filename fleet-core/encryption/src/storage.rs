@@ -99,8 +99,10 @@ impl<S: Storage> Storage for Encrypted<S> {
     ) -> Result<bool, Self::Error> {
         let mut encryptor = Encryptor::new(&self.keys, Kind::Journal)?;
         let before = self.encryptor.take();
-        let mut records =
-            parts.map(|part| Some(encryptor.encrypt(&part?)).filter(|_| !is_too_long(&encryptor)));
+        let mut records = parts.map(|part| {
+            let record = encryptor.encrypt(&part?);
+            (!is_too_long(&encryptor)).then_some(record)
+        });
         let replaced = self.storage.replace_in_parts(&mut records);
         let is_replaced = replaced.map_err(StorageError::Storage)?;
         if is_too_long(&encryptor) {

@@ -183,7 +183,7 @@ impl SiteMap {
             || !layout.nodes.is_empty()
             || !layout.groups.is_empty();
         if has_users || limits.iter().any(Option::is_some) {
-            bytes.extend(postcard::to_allocvec(&limits).expect("numbers can be written"));
+            bytes.extend(postcard::to_vec(&limits).expect("numbers can be written"));
         }
         // The replay of a recording has only the packed map, and must plan the same ways.
         if has_users {
@@ -193,10 +193,10 @@ impl SiteMap {
                 layout.levels.iter().map(|level| level.walls.clone()).collect(),
                 layout.nodes.clone(),
             );
-            bytes.extend(postcard::to_allocvec(&users).expect("names and numbers can be written"));
+            bytes.extend(postcard::to_vec(&users).expect("names and numbers can be written"));
         }
         if !layout.groups.is_empty() {
-            bytes.extend(postcard::to_allocvec(&layout.groups).expect("names and numbers can be written"));
+            bytes.extend(postcard::to_vec(&layout.groups).expect("names and numbers can be written"));
         }
         ZlibEncoder::new(&bytes[..], Compression::default())
             .read_to_end(&mut packed)
@@ -212,7 +212,7 @@ impl SiteMap {
         let mut bytes = Vec::new();
         let read = ZlibDecoder::new(packed).take(UNPACKED).read_to_end(&mut bytes);
         read.map_err(|error| format!("is damaged: {error}"))?;
-        let damaged = |error: postcard::Error| format!("is damaged: {error}");
+        let damaged = |_| "is damaged: its contents are not those of a map".to_owned();
         let (mut layout, rest): (Layout, _) = postcard::take_from_bytes(&bytes).map_err(damaged)?;
         if !rest.is_empty() {
             let (limits, rest): (Vec<Option<f64>>, _) = postcard::take_from_bytes(rest).map_err(damaged)?;
@@ -432,5 +432,5 @@ impl fmt::Debug for SiteMap {
 }
 
 fn encode(layout: &Layout) -> Vec<u8> {
-    postcard::to_allocvec(layout).expect("a layout is plain data")
+    postcard::to_vec(layout).expect("a layout is plain data")
 }

@@ -152,7 +152,7 @@ impl PlanReply {
 }
 
 fn encode(format: u8, value: &impl Serialize) -> Vec<u8> {
-    postcard::to_extend(value, alloc::vec![format]).expect("plain data is serialisable")
+    postcard::serialize_with_flavor(value, alloc::vec![format]).expect("plain data is serialisable")
 }
 
 fn decode<T: DeserializeOwned>(what: &str, format: u8, bytes: &[u8]) -> Result<T, Invalid> {

@@ -275,7 +275,7 @@ impl<T: Travel + ?Sized> Bidders for ByWays<'_, '_, T> {
 
 impl Lowest {
     fn update_auction(&self, number: usize, auction: &mut Auction) {
-        let second = Some(self.second).filter(|_| self.known);
+        let second = self.known.then_some(self.second);
         auction.lead(number, self.best.offer(), second.and_then(Bid::offer));
     }
 

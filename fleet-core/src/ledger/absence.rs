@@ -51,7 +51,7 @@ impl Absences {
     }
 
     pub(crate) fn encode(&self) -> Vec<u8> {
-        postcard::to_extend(&self.0, alloc::vec![FORMAT]).expect("absences are serialisable")
+        postcard::serialize_with_flavor(&self.0, alloc::vec![FORMAT]).expect("absences are serialisable")
     }
 
     pub(crate) fn stage(&self, witness: NodeId) -> Option<Stage> {

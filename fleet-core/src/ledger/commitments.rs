@@ -313,7 +313,7 @@ mod tests {
 
     #[test]
     fn open_commitments_and_those_that_are_over_are_listed_in_one_order() {
-        let task = |k| Some(TaskId::from_u128(k)).filter(|_| k > 0);
+        let task = |k| (k > 0).then(|| TaskId::from_u128(k));
         let mut stored = Commitments::default();
         for k in 0..9 {
             let mut commitment = barring((task(k), RobotId::from_u128(4), UtcTime::from_micros(0)));

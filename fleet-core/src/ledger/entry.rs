@@ -208,7 +208,7 @@ impl Entry {
     /// Encodes the entry as bytes for a [journal](crate::journal).
     pub fn encode(&self) -> Vec<u8> {
         // Every entry is plain data in memory: serialising it into a growing vector cannot fail.
-        postcard::to_extend(self, alloc::vec![VERSION]).expect("entries are serialisable")
+        postcard::serialize_with_flavor(self, alloc::vec![VERSION]).expect("entries are serialisable")
     }
 
     /// Decodes an entry of a journal.

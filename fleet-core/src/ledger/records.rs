@@ -251,7 +251,7 @@ impl Witness {
             epoch,
             phase: if done { Phase::Done } else { Phase::Open },
             failures,
-            robot: Some(robot).filter(|_| done),
+            robot: done.then_some(robot),
         };
         self.release(robot.node(), task, epoch);
         if !done {

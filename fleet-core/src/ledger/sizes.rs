@@ -15,8 +15,7 @@ const HEAD: usize = 6;
 
 /// The bytes of `content` in the journal.
 pub(super) fn of_entry(content: &impl Serialize) -> usize {
-    let size = postcard::ser_flavors::Size::default();
-    HEAD + postcard::serialize_with_flavor(content, size).unwrap_or(0)
+    HEAD + postcard::serialized_size(content).unwrap_or(0)
 }
 
 /// The bytes that a witness keeps of each task, with or without its content.

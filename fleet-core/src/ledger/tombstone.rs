@@ -84,5 +84,5 @@ impl TaskDigest {
 
 fn encode(value: &impl serde::Serialize) -> Vec<u8> {
     // Tasks are plain data in memory: serialising them into a growing vector cannot fail.
-    postcard::to_allocvec(value).expect("tasks are serialisable")
+    postcard::to_vec(value).expect("tasks are serialisable")
 }

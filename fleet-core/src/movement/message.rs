@@ -304,7 +304,7 @@ mod tests {
             pace: None,
         };
         let received = |message: Message| {
-            let bytes = postcard::to_allocvec(&message).unwrap();
+            let bytes = postcard::to_vec(&message).unwrap();
             (
                 bytes[0],
                 postcard::from_bytes::<Message>(&bytes).unwrap().unpacked(),

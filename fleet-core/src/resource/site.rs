@@ -197,7 +197,7 @@ pub fn check(resources: &[Resource]) -> Result<(), Invalid> {
             ));
         }
     }
-    if postcard::to_allocvec(resources).is_ok_and(|bytes| bytes.len() > MAX_BYTES) {
+    if postcard::to_vec(resources).is_ok_and(|bytes| bytes.len() > MAX_BYTES) {
         return refuse(
             "resources",
             "take more than 32 KiB: give fewer regions, stops or users",

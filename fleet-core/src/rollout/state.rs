@@ -204,8 +204,8 @@ impl Rollout {
             appendix.other_files.clear();
         }
         match appendix == Appendix::default() {
-            true => postcard::to_allocvec(&(FORMAT, self)),
-            false => postcard::to_allocvec(&(FORMAT, self, appendix)),
+            true => postcard::to_vec(&(FORMAT, self)),
+            false => postcard::to_vec(&(FORMAT, self, appendix)),
         }
         .expect("plain data")
     }
@@ -228,7 +228,7 @@ impl Rollout {
 
     /// The most robots with which this rollout always fits into a document of `room` bytes.
     pub(super) fn capacity(&self, room: usize) -> usize {
-        let fixed = postcard::to_allocvec(&(&self.artefact, &self.plan, &self.earlier)).expect("plain data");
+        let fixed = postcard::to_vec(&(&self.artefact, &self.plan, &self.earlier)).expect("plain data");
         super::ROBOTS.min(room.saturating_sub(fixed.len() + SPARE_BYTES) / ROBOT_BYTES)
     }
 

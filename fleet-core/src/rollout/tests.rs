@@ -464,7 +464,7 @@ fn the_appendix_and_the_excuse_keep_their_bytes() {
         version: 5,
         is_excused: true,
     };
-    assert_eq!(postcard::to_allocvec(&excuse).unwrap(), [3, 5, 1]);
+    assert_eq!(postcard::to_vec(&excuse).unwrap(), [3, 5, 1]);
 }
 
 fn order(ticket: u64) -> message::Order {
@@ -522,8 +522,5 @@ fn the_recorded_format_is_read_and_written() {
         (rollout.stage, &messages[0]),
         (Stage::RolledBack, &Message::Order(order(5)))
     );
-    assert_eq!(
-        postcard::to_allocvec(&(rollout.encode(), messages)).unwrap(),
-        recorded
-    );
+    assert_eq!(postcard::to_vec(&(rollout.encode(), messages)).unwrap(), recorded);
 }

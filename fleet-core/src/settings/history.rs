@@ -432,7 +432,7 @@ impl FleetSettings {
 }
 
 fn encode(value: &impl Serialize) -> Vec<u8> {
-    postcard::to_extend(value, alloc::vec![FORMAT]).expect("settings are serialisable")
+    postcard::serialize_with_flavor(value, alloc::vec![FORMAT]).expect("settings are serialisable")
 }
 
 fn converted(values: &Values, convert: Convert) -> Values {

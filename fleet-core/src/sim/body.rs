@@ -497,7 +497,7 @@ impl Body {
             Command::Work(task) => {
                 let ((_, change, is_last), cargo) = (self.stop, &mut self.cargo);
                 let load = cargo.remove(&Some(task)).unwrap_or_default() + change;
-                let of = Some(task).filter(|_| !is_last);
+                let of = (!is_last).then_some(task);
                 let load = cargo.remove(&of).unwrap_or_default() + load;
                 cargo.extend((load != Load::ZERO).then_some((of, load)));
             }

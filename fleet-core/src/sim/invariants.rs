@@ -180,7 +180,7 @@ impl Invariants {
             team: longest_wait(config) + config.team_found * 2 + (config.reoffer + config.commit) * 32,
             gate: None,
             outside: SortedMap::new(),
-            alone: Some(config.witnesses[0]).filter(|_| config.witnesses.len() == 1),
+            alone: (config.witnesses.len() == 1).then(|| config.witnesses[0]),
             process: 0,
             moment: (Time::ZERO, 0),
             violations: Vec::new(),

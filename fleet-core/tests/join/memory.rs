@@ -73,10 +73,7 @@ fn the_only_orchestrator_learns_from_robots_what_it_lost() {
         open.count() >= 5,
         "no task is lost that the robot in reach knows of"
     );
-    assert_eq!(
-        site.phase(chief, 1),
-        Some(Phase::Done).filter(|_| site.phase(chief, 1).is_some())
-    );
+    assert_eq!(site.phase(chief, 1), site.phase(chief, 1).and(Some(Phase::Done)));
     // People submit the task of the lost robot again: nobody gets it before that one has stopped.
     site.run(30.0);
     site.cut(2, false);

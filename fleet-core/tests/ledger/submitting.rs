@@ -39,9 +39,7 @@ fn a_minority_never_accepts() {
     for n in [3, 5] {
         let mut fleet = Fleet::of(n);
         fleet.run(secs(2));
-        for k in 0..n / 2 {
-            fleet.side[k] = 1;
-        }
+        fleet.side[..n / 2].fill(1);
         fleet.submit(0, task(0));
         fleet.run(secs(60));
         for k in 0..n / 2 {

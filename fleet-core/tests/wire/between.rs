@@ -167,7 +167,7 @@ pub(crate) fn entry() -> impl Strategy<Value = Entry> {
         resource_record().prop_map(Entry::Resource),
         // Only a robot makes results, so this one is read from the bytes of its fields.
         (task_id(), 0..64_usize, epoch(), ".{0,20}").prop_map(|fields| {
-            Entry::Result(postcard::from_bytes(&postcard::to_allocvec(&fields).unwrap()).unwrap())
+            Entry::Result(postcard::from_bytes(&postcard::to_vec(&fields).unwrap()).unwrap())
         }),
     ]
 }
@@ -175,7 +175,7 @@ pub(crate) fn entry() -> impl Strategy<Value = Entry> {
 /// Only a witness packs parcels, so they are read from the bytes of their variant and its list.
 fn parcel() -> impl Strategy<Value = fleet_core::ledger::Parcel> {
     fn bytes(variant: u8, item: impl serde::Serialize) -> Vec<u8> {
-        postcard::to_allocvec(&(variant, vec![item])).unwrap()
+        postcard::to_vec(&(variant, vec![item])).unwrap()
     }
     let content = prop_oneof![
         any::<u8>().prop_map(|byte| bytes(0, byte)),
@@ -198,8 +198,8 @@ fn resource_record() -> impl Strategy<Value = fleet_core::resource::Record> {
     );
     let epoch_bound = (Just(1u8), any::<(Option<u32>, u64)>());
     let bytes = prop_oneof![
-        granted.prop_map(|fields| postcard::to_allocvec(&fields).unwrap()),
-        epoch_bound.prop_map(|fields| postcard::to_allocvec(&fields).unwrap()),
+        granted.prop_map(|fields| postcard::to_vec(&fields).unwrap()),
+        epoch_bound.prop_map(|fields| postcard::to_vec(&fields).unwrap()),
     ];
     bytes.prop_map(|bytes| postcard::from_bytes(&bytes).unwrap())
 }
@@ -208,7 +208,7 @@ fn document_change() -> impl Strategy<Value = DocumentChange> {
     // Only a store makes documents, so this one is read from the bytes of its fields.
     let document = || {
         (any::<(i64, u64)>(), epoch(), any::<Vec<u8>>()).prop_map(|(stamp, writer, value)| {
-            postcard::from_bytes(&postcard::to_allocvec(&(stamp, vec![writer], value)).unwrap()).unwrap()
+            postcard::from_bytes(&postcard::to_vec(&(stamp, vec![writer], value)).unwrap()).unwrap()
         })
     };
     prop_oneof![

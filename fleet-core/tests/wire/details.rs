@@ -39,7 +39,7 @@ const TASK: &str = "1000000000000000000000000000000001 01 0102000000 000000 01 \
 #[test]
 fn frames_and_entries_with_details_have_the_bytes_that_they_always_had() {
     let record = TaskRecord::new(small().into(), UtcTime::from_micros(0));
-    let rest = postcard::to_allocvec(&(record.submitted, &record.state, record.order)).unwrap();
+    let rest = postcard::to_vec(&(record.submitted, &record.state, record.order)).unwrap();
     let golden = format!("{TASK}{}", hex(&rest));
     let entry = Entry::Record(record.clone());
     assert_eq!(hex(&entry.encode()), hex(&bytes(&format!("0100{golden}"))));
@@ -71,7 +71,7 @@ fn a_result_has_the_bytes_that_it_always_had() {
 
 #[test]
 fn an_earlier_build_does_not_take_a_task_with_details_for_a_plain_one() {
-    let spec: TaskSpec = postcard::from_bytes(&postcard::to_allocvec(&small()).unwrap()).unwrap();
+    let spec: TaskSpec = postcard::from_bytes(&postcard::to_vec(&small()).unwrap()).unwrap();
     assert_eq!(Task::new(spec).unwrap_err().field, "after[0]");
 }
 
@@ -139,7 +139,7 @@ proptest! {
         let task = name.into_iter().fold(task, |task, name| task.named(&name).unwrap());
         let json = serde_json::to_string(&task).unwrap();
         prop_assert_eq!(&serde_json::from_str::<Task>(&json).unwrap(), &task);
-        let bytes = postcard::to_allocvec(&task).unwrap();
+        let bytes = postcard::to_vec(&task).unwrap();
         prop_assert_eq!(&postcard::from_bytes::<Task>(&bytes).unwrap(), &task);
     }
 }

@@ -70,6 +70,7 @@ pub(crate) async fn client(config: &Config<'_>) -> ZResult<ClientConfig> {
     }
 }
 
+#[expect(deprecated, reason = "Zenoh's links are tied to `ring`")]
 fn provider() -> Arc<CryptoProvider> {
     ring::default_provider().into()
 }

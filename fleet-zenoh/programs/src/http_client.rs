@@ -1,6 +1,5 @@
 //! The client for addresses that the settings name.
 
-use std::sync::Arc;
 use std::time::Duration;
 
 use ureq::Agent;
@@ -11,7 +10,7 @@ use ureq::tls::{RootCerts, TlsConfig};
 pub(crate) fn agent(roots: RootCerts, timeout: Duration) -> Agent {
     let tls = TlsConfig::builder()
         .root_certs(roots)
-        .unversioned_rustls_crypto_provider(Arc::new(rustls::crypto::ring::default_provider()));
+        .unversioned_rustls_crypto_provider(crate::crypto::provider());
     let config = Agent::config_builder()
         .tls_config(tls.build())
         .timeout_global(Some(timeout))

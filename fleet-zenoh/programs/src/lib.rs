@@ -19,6 +19,7 @@ mod api;
 pub mod ask;
 pub mod body;
 pub mod cli;
+mod crypto;
 pub mod ctl;
 pub mod demo;
 mod deprecated;

@@ -229,7 +229,7 @@ fn tls(login: &Login<'_>) -> Result<ClientConfig, Wrong> {
             .add(certificate)
             .map_err(|error| in_file("authority", authority, error))?;
     }
-    let config = ClientConfig::builder_with_provider(Arc::new(rustls::crypto::ring::default_provider()));
+    let config = ClientConfig::builder_with_provider(crate::crypto::provider());
     let config = config.with_safe_default_protocol_versions();
     let config = config
         .map_err(|error| Wrong::new("broker", error))?

@@ -108,12 +108,12 @@ fn append(path: &Path) -> io::Result<File> {
 /// Whether the last line of a file has no end: the program or the machine stopped while it was written.
 fn is_torn(path: &Path) -> io::Result<bool> {
     let mut file = File::open(path)?;
-    let mut last = [b'\n'];
+    let mut last = *b"\n";
     if file.metadata()?.len() > 0 {
         file.seek(SeekFrom::End(-1))?;
         file.read_exact(&mut last)?;
     }
-    Ok(last != [b'\n'])
+    Ok(last != *b"\n")
 }
 
 /// A record in the file. The keys are in alphabetical order.

@@ -43,6 +43,7 @@ pub fn wrong_certificate(link: &ZenohSettings, within: Duration) -> Option<Strin
     })
 }
 
+#[expect(deprecated, reason = "Zenoh's links are tied to `ring`")]
 fn config(tls: &Tls) -> Option<ClientConfig> {
     let mut roots = RootCertStore::empty();
     roots

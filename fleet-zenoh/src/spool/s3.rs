@@ -28,6 +28,7 @@ pub(super) fn store(
     variables: impl IntoIterator<Item = (String, String)>,
 ) -> Result<Arc<dyn ObjectStore>, Box<dyn std::error::Error>> {
     // The one that Zenoh's TLS takes too. If somebody has chosen already that one is taken.
+    #[expect(deprecated, reason = "Zenoh's links are tied to `ring`")]
     let _ = rustls::crypto::ring::default_provider().install_default();
     let client = ClientOptions::new()
         .with_timeout(within)

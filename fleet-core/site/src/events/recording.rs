@@ -107,7 +107,7 @@ impl RecordingWriter {
     }
 
     fn frame(&mut self, record: &Record) -> Vec<u8> {
-        let bytes = postcard::to_allocvec(record).expect("records are serialisable");
+        let bytes = postcard::to_vec(record).expect("records are serialisable");
         let compressed = self
             .compressor
             .write_all(&bytes)

@@ -86,8 +86,8 @@ fn a_map_that_grows_and_shrinks_equals_the_standard_one() {
 fn maps_and_sets_are_written_and_compared_as_the_standard_ones() {
     let entries = || (0..200_u32).map(|k| (k * 37 % 150, k));
     let (ours, theirs): Maps = (entries().collect(), entries().collect());
-    let bytes = postcard::to_allocvec(&theirs).unwrap();
-    assert_eq!(postcard::to_allocvec(&ours).unwrap(), bytes);
+    let bytes = postcard::to_vec(&theirs).unwrap();
+    assert_eq!(postcard::to_vec(&ours).unwrap(), bytes);
     assert_eq!(postcard::from_bytes::<SortedMap<u32, u32>>(&bytes).unwrap(), ours);
     assert_eq!(format!("{ours:?}"), format!("{theirs:?}"));
 
@@ -99,8 +99,8 @@ fn maps_and_sets_are_written_and_compared_as_the_standard_ones() {
             (items.iter().copied().collect(), items.iter().copied().collect())
         });
     for (ours, theirs) in &sets {
-        let bytes = postcard::to_allocvec(theirs).unwrap();
-        assert_eq!(postcard::to_allocvec(ours).unwrap(), bytes);
+        let bytes = postcard::to_vec(theirs).unwrap();
+        assert_eq!(postcard::to_vec(ours).unwrap(), bytes);
         assert_eq!(postcard::from_bytes::<SortedSet<u32>>(&bytes).unwrap(), *ours);
         assert_eq!(format!("{ours:?}"), format!("{theirs:?}"));
         for (our_other, their_other) in &sets {

@@ -8,6 +8,7 @@
 
 use alloc::string::String;
 use alloc::vec::Vec;
+use core::convert::Infallible;
 use core::num::NonZeroUsize;
 
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de, ser};
@@ -102,21 +103,23 @@ impl Read {
     }
 }
 
-fn pack(Task(spec, details, revision): &Task) -> Result<TaskSpec, postcard::Error> {
+fn pack(
+    Task(spec, details, revision): &Task,
+) -> Result<TaskSpec, postcard::SerializerError<Infallible, Infallible>> {
     let (mut packed, none) = (spec.clone(), Details::default());
     packed.after.push(spec.id);
     let details = details.as_deref().unwrap_or(&none);
-    packed.note = postcard::to_extend(&(details, &spec.note), Vec::new())?;
+    packed.note = postcard::to_vec(&(details, &spec.note))?;
     if !details.headings.is_empty() || details.interruptible > 0 {
         packed.after.push(spec.id);
-        packed.note = postcard::to_extend(&details.headings, packed.note)?;
+        postcard::to_extend(&details.headings, &mut packed.note)?;
     }
     if details.interruptible > 0 {
         packed.after.push(spec.id);
-        packed.note = postcard::to_extend(&details.interruptible, packed.note)?;
+        postcard::to_extend(&details.interruptible, &mut packed.note)?;
     }
     if let Some(revision) = revision {
-        packed.note = postcard::to_extend(revision, packed.note)?;
+        postcard::to_extend(revision, &mut packed.note)?;
     }
     Ok(packed)
 }

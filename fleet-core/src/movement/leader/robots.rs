@@ -238,9 +238,11 @@ impl Tracked {
     /// The robot has finished a step with this `delay`. Without a slack for it, a body that turns slowly would spoil the
     /// plan at each turn, and could never be led out of the way.
     pub(super) fn learn_slack(&mut self, delay: Duration) {
-        let needed = Some(delay + delay / 4)
-            .filter(|_| delay <= MOST_SLACK)
-            .unwrap_or_default();
+        let needed = if delay <= MOST_SLACK {
+            delay + delay / 4
+        } else {
+            Duration::ZERO
+        };
         self.slack = (self.slack - self.slack / FADING).max(needed).max(LEAST_SLACK);
     }
 

@@ -2,6 +2,7 @@
 
 use alloc::boxed::Box;
 use alloc::vec::Vec;
+use core::convert::Infallible;
 use core::time::Duration;
 
 use postcard::ser_flavors::Flavor;
@@ -122,8 +123,7 @@ impl Recording {
         if let Input::Frame(_, _, frame) = input {
             self.count(frame, false);
         }
-        let bytes = core::mem::take(&mut self.inputs);
-        self.inputs = postcard::to_extend(input, bytes).expect("inputs are serialisable");
+        postcard::to_extend(input, &mut self.inputs).expect("inputs are serialisable");
     }
 }
 
@@ -148,15 +148,17 @@ impl Decisions {
     }
 }
 
-impl Flavor for &mut Decisions {
+impl Flavor for Decisions {
     type Output = ();
+    type PushError = Infallible;
+    type FinalizeError = Infallible;
 
-    fn try_push(&mut self, byte: u8) -> postcard::Result<()> {
+    fn try_push(&mut self, byte: u8) -> Result<(), Infallible> {
         self.hash = (self.hash ^ u64::from(byte)).wrapping_mul(0x0000_0100_0000_01b3);
         Ok(())
     }
 
-    fn finalize(self) -> postcard::Result<()> {
+    fn finalize(self) -> Result<(), Infallible> {
         Ok(())
     }
 }

@@ -212,7 +212,7 @@ impl Board {
             None => self.owned.remove(&task),
         };
         if new {
-            self.sums.set(task, Some(&post.said()).filter(|_| !after));
+            self.sums.set(task, (!after).then_some(&post.said()));
             if after && !before {
                 self.ended.push_back((now, task));
             }

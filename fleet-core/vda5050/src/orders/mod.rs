@@ -312,13 +312,12 @@ impl Orders {
     fn begin_doubt(&mut self, since: Time, may_act: bool, is_own: bool) {
         let may_act = may_act || self.doubt.as_ref().is_some_and(|doubt| doubt.may_act);
         let is_own = is_own || self.has_own_doubt();
-        self.doubt = Some(Doubt {
+        self.doubt = (!planted::is(Bug::NoBarrier)).then_some(Doubt {
             since,
             may_act,
             is_own,
             only: None,
-        })
-        .filter(|_| !planted::is(Bug::NoBarrier));
+        });
     }
 
     fn end_doubt(&mut self) {

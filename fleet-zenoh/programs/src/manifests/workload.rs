@@ -253,7 +253,7 @@ impl<'a> Deployment<'a> {
             .filter(|peer| program == Program::Robot || peer.workload.is(Program::Orchestrator));
         let peers: Vec<String> = peers.map(|peer| format!("{protocol}/{}", reach(&peer))).collect();
         let choice =
-            |key| Some(self.settings.get(key)?.as_str()?.to_owned()).filter(|_| program != Program::Offload);
+            |key| (program != Program::Offload).then_some(self.settings.get(key)?.as_str()?.to_owned());
         let variables = [
             (
                 "FLEET_CONFIG",

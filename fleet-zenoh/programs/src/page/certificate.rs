@@ -3,7 +3,6 @@
 use std::sync::{Arc, Mutex, PoisonError};
 
 use fleet_zenoh::Tls;
-use rustls::crypto::ring::default_provider;
 use rustls::server::{ClientHello, ResolvesServerCert};
 use rustls::sign::CertifiedKey;
 
@@ -37,7 +36,7 @@ impl ResolvesServerCert for Certificate {
 
 fn read(tls: &Tls) -> Result<Arc<CertifiedKey>, String> {
     let (chain, key) = (vec![read_pem(&tls.certificate)?], read_pem(&tls.key)?);
-    CertifiedKey::from_der(chain, key, &default_provider())
+    CertifiedKey::from_der(chain, key, &crate::crypto::provider())
         .map(Arc::new)
         .map_err(|error| error.to_string())
 }

@@ -10,7 +10,6 @@ use fleet_zenoh::Tls;
 use fleet_zenoh::audit::{Audit, AuditRecord};
 use fleet_zenoh::certs::{Identity, Role};
 use ring::digest::{SHA256, digest};
-use rustls::crypto::ring::default_provider;
 use rustls::pki_types::{CertificateDer, UnixTime};
 use rustls::server::WebPkiClientVerifier;
 use rustls::server::danger::ClientCertVerifier;
@@ -56,7 +55,7 @@ impl Login {
     pub(super) fn new(tls: &Tls, list: AccessList, audit: Audit) -> Result<Self, String> {
         let mut roots = RootCertStore::empty();
         roots.add(read_pem(&tls.authority)?).map_err(unfit)?;
-        let verifier = WebPkiClientVerifier::builder_with_provider(roots.into(), default_provider().into());
+        let verifier = WebPkiClientVerifier::builder_with_provider(roots.into(), crate::crypto::provider());
         Ok(Login {
             tls: tls.clone(),
             list,
@@ -71,7 +70,7 @@ impl Login {
     /// TLS 1.3 with the certificate of the orchestrator.
     pub(super) fn https(&self) -> Result<ServerConfig, String> {
         let certificate = Arc::new(Certificate::open(&self.tls).map_err(unfit)?);
-        Ok(ServerConfig::builder_with_provider(default_provider().into())
+        Ok(ServerConfig::builder_with_provider(crate::crypto::provider())
             .with_protocol_versions(&[&rustls::version::TLS13])
             .map_err(unfit)?
             .with_client_cert_verifier(self.verifier.clone())

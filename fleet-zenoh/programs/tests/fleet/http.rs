@@ -19,6 +19,11 @@ use ureq::tls::{Certificate, RootCerts, TlsConfig};
 use crate::page::until_served;
 use crate::processes::{Fleet, Process, err, folder, free_port, out, until, until_ok};
 
+#[expect(deprecated, reason = "the programs use `ring` too")]
+pub(crate) fn provider() -> Arc<rustls::crypto::CryptoProvider> {
+    rustls::crypto::ring::default_provider().into()
+}
+
 /// A name that does not fit into an id.
 const ORDER: &str = "WMS-2026-12-26-000417";
 const CARRIES: &str = "robot.capacity = [1.0]";
@@ -48,10 +53,9 @@ impl Client {
         until_served(fleet.orchestrator.insert(Process(command.spawn().unwrap())));
         let authority = fs::read(format!("{certs}/authority.pem")).unwrap_or_default();
         let roots = RootCerts::new_with_certs(&Vec::from_iter(Certificate::from_pem(&authority)));
-        let provider = Arc::new(rustls::crypto::ring::default_provider());
         let tls = TlsConfig::builder()
             .root_certs(roots)
-            .unversioned_rustls_crypto_provider(provider);
+            .unversioned_rustls_crypto_provider(provider());
         let config = Agent::config_builder()
             .tls_config(tls.build())
             .max_idle_connections(0) // the server may close an idle one just as a request sets out

@@ -16,16 +16,19 @@ const DAY: f64 = 86_400.0;
 
 /// CPU, memory, and jumps of the clock.
 pub(super) fn collector() -> impl FnMut() -> Vec<Status> {
-    let (mut system, mut clock, began) = (System::new(), Window::default(), Instant::now());
+    let (mut system, mut clock, began) = (System::new().ok(), Window::default(), Instant::now());
     move || {
-        system.refresh_cpu_usage();
-        let cpu =
-            Status::measured("cpu", system.global_cpu_usage().into()).with("cores", system.cpus().len());
         let jump = clock.change(utc().as_secs_f64() - began.elapsed().as_secs_f64());
-        let mut all = vec![cpu, Status::measured("clock", jump)];
-        all.extend(memory(&mut system));
+        let mut all = Vec::from_iter(system.as_mut().map(cpu));
+        all.push(Status::measured("clock", jump));
+        all.extend(system.as_mut().and_then(memory));
         all
     }
+}
+
+fn cpu(system: &mut System) -> Status {
+    system.refresh_cpu_usage();
+    Status::measured("cpu", system.global_cpu_usage().into()).with("cores", system.cpus().len())
 }
 
 /// The days until the certificate expires. An operator can renew it while the program runs, unless that `keeps_first`, as a
@@ -66,12 +69,13 @@ fn memory(system: &mut System) -> Option<Status> {
 
 /// The hottest sensor or thermal zone. `sysinfo` reads the zones only if `hwmon` has nothing, not even a disk.
 pub(super) fn temperature(root: &Path) -> impl FnMut() -> Vec<Status> + use<> {
-    let (mut sensors, zones) = (Components::new_with_refreshed_list(), sysfs::zones(root));
+    let (mut sensors, zones) = (Components::new_with_refreshed_list().ok(), sysfs::zones(root));
     // Without `hwmon` it has the same zones, also those that have no sensor.
     let is_zone = |sensor: &Component| sensor.id().is_some_and(|id| id.starts_with("thermal_zone"));
     move || {
         let readings = sensors
             .iter_mut()
+            .flatten()
             .filter(|sensor| !is_zone(sensor))
             .filter_map(|sensor| {
                 sensor.refresh();

@@ -292,7 +292,7 @@ fn a_new_person_and_a_new_robot_get_in_while_the_orchestrator_runs() {
     let is_carol_in = || {
         let root = Certificate::from_pem(&fs::read(authority.join("authority.pem")).unwrap()).unwrap();
         let tls = TlsConfig::builder()
-            .unversioned_rustls_crypto_provider(rustls::crypto::ring::default_provider().into())
+            .unversioned_rustls_crypto_provider(crate::http::provider())
             .root_certs(RootCerts::new_with_certs(&[root]));
         let agent = ureq::config::Config::builder()
             .tls_config(tls.build())

@@ -30,7 +30,7 @@ impl Connection<TcpStream> {
         let mut roots = RootCertStore::empty();
         let authority = CertificateDer::from_pem_file(format!("{certs}/authority.pem"));
         roots.add(authority.unwrap()).unwrap();
-        let config = ClientConfig::builder_with_provider(Arc::new(rustls::crypto::ring::default_provider()))
+        let config = ClientConfig::builder_with_provider(super::provider())
             .with_safe_default_protocol_versions()
             .unwrap()
             .with_root_certificates(roots)
