@@ -182,7 +182,7 @@ function shift(viewport) {
     await page.getByLabel("Kind of event").selectOption("Halts, closures and incidents");
     await page.locator("#timeline .done").first().waitFor({ state: "detached" });
     const lines = [
-      "Ended the halt of slow \\(a person works at slow\\)page", "Retired slowpage", "Took slow off the floorpage", "Closed the area around-slowpage",
+      "Ended the halt of slow \\(a person works at slow \\[incident\\]\\)page", "Retired slowpage", "Took slow off the floorpage", "Closed the area around-slowpage",
       "Halted slow.*page", "Incident began. Silent robots: slow", "Opened the area spillpage",
     ];
     await page.shows("#timeline", new RegExp(lines.join(".*")));

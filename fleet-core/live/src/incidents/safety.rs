@@ -18,16 +18,27 @@ use crate::troubles::{Cause, NAMED, SECURED, Subject, Trouble};
 const CLOSED: f64 = 3.0;
 /// Robots within this many metres are halted. Those further away have the room to brake before the closed area.
 const NEARBY: f64 = 6.0;
-/// The reason of a halt around a robot begins like this, and ends with the robot's name.
-const AT_ROBOT: &str = "a person works at ";
-/// The reason of a halt for work at many robots.
-const ANYWHERE: &str = "people work on the floor";
+/// The reason of a halt around a robot has the robot's name between these two texts. The second text tells such a halt
+/// from one whose reason an operator has typed.
+const AT_ROBOT: (&str, &str) = ("a person works at ", " [incident]");
 /// A person gives these orders only after having been at the robot.
 const AFTER_A_VISIT: [&str; 5] = ["clear", "floor", "free", "retire", "confirm-pose"];
 
+/// Where a person has work to do.
+#[derive(Clone, Copy)]
+pub(super) enum Visit<'a> {
+    /// At the robot of this name.
+    Robot(&'a str),
+    /// Anywhere on the floor, for the incident with this id.
+    Floor(&'a str),
+}
+
 /// Returns the robot around which `halt` protects a person.
 pub(super) fn robot_of(halt: &HaltRecord) -> Option<&str> {
-    halt.why.as_deref()?.strip_prefix(AT_ROBOT)
+    halt.why
+        .as_deref()?
+        .strip_prefix(AT_ROBOT.0)?
+        .strip_suffix(AT_ROBOT.1)
 }
 
 /// Adds the trouble that keeps an incident open until its halt has ended. The halted robots, and the work behind the
@@ -63,24 +74,25 @@ pub(super) fn add_secured(fleet: &Fleet, troubles: &mut Vec<Trouble>) {
     );
 }
 
-/// Puts the `work` of a person at `robot` between a halt and its end. Without a robot, the person may go anywhere.
-pub(super) fn protect(robot: Option<&str>, mut work: Vec<IncidentStep>, fleet: &Fleet) -> Vec<IncidentStep> {
-    let why = robot.map_or_else(|| ANYWHERE.to_owned(), |robot| format!("{AT_ROBOT}{robot}"));
+/// Puts the `work` of a person between a halt and its end.
+///
+/// Only the incident's own halt counts. Whoever has given another halt does not know of this person, and may end it.
+pub(super) fn protect(visit: Visit<'_>, mut work: Vec<IncidentStep>, fleet: &Fleet) -> Vec<IncidentStep> {
+    let (robot, why) = match visit {
+        Visit::Robot(robot) => (Some(robot), [AT_ROBOT.0, robot, AT_ROBOT.1].concat()),
+        Visit::Floor(id) => (None, format!("people work on the floor [incident {id}]")),
+    };
     let halts = Vec::from_iter(fleet.halts.iter().filter(|halt| halt.why.as_ref() == Some(&why)));
-    let site_halt = fleet
-        .halts
-        .iter()
-        .find(|halt| halt.all && halt.resumed.is_empty());
-    let closures = fleet.floor.iter().flat_map(|floor| &floor.closures);
+    let mut closures = fleet.floor.iter().flat_map(|floor| &floor.closures);
     let closed = robot
         .map(closure)
-        .filter(|name| closures.clone().any(|(other, _)| other == name));
+        .and_then(|name| closures.find(|(other, _)| *other == name));
     let mut steps = Vec::new();
     if !work.is_empty() {
-        if site_halt.is_none() {
-            steps.extend(secure(robot, &why, &halts, closed.is_some(), fleet));
+        if !halts.iter().any(|halt| halt.all && halt.resumed.is_empty()) {
+            steps.extend(secure(robot, &why, &halts, closed.map(|(_, area)| *area), fleet));
         }
-        steps.extend(await_standstill(halts.iter().copied().chain(site_halt), fleet));
+        steps.extend(await_standstill(&halts, fleet));
     }
     let is_unsafe = !steps.is_empty();
     for step in &mut work {
@@ -88,9 +100,8 @@ pub(super) fn protect(robot: Option<&str>, mut work: Vec<IncidentStep>, fleet: &
         step.waits |= is_unsafe && verbs.all(|verb| AFTER_A_VISIT.contains(&verb));
     }
     steps.append(&mut work);
-    // The halt of somebody else has an incident of its own.
     if is_unsafe || !halts.is_empty() {
-        let open = closed.map(|name| ("floor", json!({ "open": name })));
+        let open = closed.map(|(name, _)| ("floor", json!({ "open": name })));
         let names = Vec::from_iter(halts.iter().map(|halt| &halt.name));
         let resume = (!names.is_empty()).then(|| ("resume", json!({ "halts": names })));
         let text = "When everybody has left the floor, end the halt.";
@@ -106,7 +117,7 @@ fn secure(
     robot: Option<&str>,
     why: &str,
     halts: &[&HaltRecord],
-    is_closed: bool,
+    closed: Option<[f64; 4]>,
     fleet: &Fleet,
 ) -> Option<IncidentStep> {
     let halt = |key: &str, whom: Value| ("halt", json!({ key: whom, "why": why, "locked": true }));
@@ -118,6 +129,10 @@ fn secure(
             vec![halt("all", true.into())],
         ),
         Some((robot, [x, y])) => {
+            // An earlier incident of this robot may have left its closure at another place.
+            let is_closed = closed.is_some_and(|[left, bottom, right, top]| {
+                (left..=right).contains(&x) && (bottom..=top).contains(&y)
+            });
             // Once the area is closed, robots may pass beside it.
             let reach = if is_closed { CLOSED } else { NEARBY };
             let is_near = |[other_x, other_y]: [f64; 2]| (other_x - x).abs().max((other_y - y).abs()) < reach;
@@ -141,18 +156,20 @@ fn secure(
     (!step.orders.is_empty()).then_some(step)
 }
 
-/// The step that lasts until the robots that answer have confirmed these `halts`.
-fn await_standstill<'a>(
-    halts: impl Iterator<Item = &'a HaltRecord> + Clone,
-    fleet: &Fleet,
-) -> Option<IncidentStep> {
+/// The step that lasts until each robot has confirmed these `halts`. A silent robot cannot, and stops when its lease ends.
+fn await_standstill(halts: &[&HaltRecord], fleet: &Fleet) -> Option<IncidentStep> {
     let may_move = |(name, _, _, silence, .., state): &&RobotRow| {
-        silence.is_none() && state == "halting" && halts.clone().any(|halt| halt.covers(name))
+        let has_lease = fleet.findings.iter().any(|found| found.may_move.contains(name));
+        let is_unconfirmed = has_lease || (silence.is_none() && state == "halting");
+        is_unconfirmed && halts.iter().any(|halt| halt.covers(name))
     };
     let robots = fleet.robots.iter().filter(may_move).take(NAMED);
     let robots = Vec::from_iter(robots.map(|row| row.0.as_str()));
     let mut step = step(
-        &format!("Wait until the halt is confirmed by {}.", robots.join(", ")),
+        &format!(
+            "Wait for {} to confirm the halt, or to count as lost.",
+            robots.join(", ")
+        ),
         [],
     );
     step.waits = true;

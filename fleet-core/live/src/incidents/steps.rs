@@ -4,7 +4,7 @@ use fleet_site::protocol::{HaltRecord, IncidentStep};
 use serde_json::json;
 
 use super::groups::Group;
-use super::safety::{self, protect};
+use super::safety::{self, Visit, protect};
 use super::step::{look_at_robot, look_at_task, step};
 use crate::shapes::{Fleet, Stranded};
 use crate::troubles::{Cause, DOUBTED, FALLEN, MANUAL, NAMED, NO_BODY, SECURED, TOO_NEAR};
@@ -27,7 +27,7 @@ pub(super) fn of(group: &Group<'_>, fleet: &Fleet) -> Vec<IncidentStep> {
 
 fn of_robot(robot: &str, group: &Group<'_>, fleet: &Fleet) -> Vec<IncidentStep> {
     if fleet.retired.iter().any(|retired| retired == robot) {
-        return protect(Some(robot), Vec::new(), fleet);
+        return protect(Visit::Robot(robot), Vec::new(), fleet);
     }
     let has = |id: &str| group.subjects(id).iter().any(|subject| subject.name == robot);
     let is_silent = has("silent") || !fleet.conditions.contains_key(robot);
@@ -79,7 +79,7 @@ fn of_robot(robot: &str, group: &Group<'_>, fleet: &Fleet) -> Vec<IncidentStep> 
         let text = format!("Or let {robot} go on, if it can.");
         steps.push(step(&text, [("resume", json!({ "robots": [robot] }))]));
     }
-    [remote, protect(Some(robot), steps, fleet)].concat()
+    [remote, protect(Visit::Robot(robot), steps, fleet)].concat()
 }
 
 fn hand_over(task: &str, loads: &[&Stranded]) -> IncidentStep {
@@ -196,9 +196,13 @@ fn of_kind(id: &str, group: &Group<'_>, fleet: &Fleet) -> Vec<IncidentStep> {
         return Vec::new();
     };
     let say = |text: &str| step(text, []);
-    let at_first = |text: &str| protect(Some(first), vec![look_at_robot(first, text)], fleet);
+    let at_first = |text: &str| protect(Visit::Robot(first), vec![look_at_robot(first, text)], fleet);
     let at_each = |text: &str, more: &[IncidentStep]| {
-        protect(None, [&[look_at_robot(first, text)][..], more].concat(), fleet)
+        protect(
+            Visit::Floor(id),
+            [&[look_at_robot(first, text)][..], more].concat(),
+            fleet,
+        )
     };
     match id {
         "no-majority" | "silent-orchestrator" => {
@@ -242,10 +246,12 @@ fn of_kind(id: &str, group: &Group<'_>, fleet: &Fleet) -> Vec<IncidentStep> {
             first,
             "Bring a robot that can do the work, or cancel it.",
         )],
-        "unreachable" => vec![look_at_task(
-            first,
-            "See what is in the way. Clear it, or cancel the work.",
-        )],
+        "unreachable" => {
+            let text =
+                "See on the map what is in the way. Cancel the work, or go on below to clear the path.";
+            let clear = protect(Visit::Floor(id), vec![say("Clear the path.")], fleet);
+            [vec![look_at_task(first, text)], clear].concat()
+        }
         "overdue" => vec![look_at_task(
             first,
             "See why the work is late. A higher priority may help.",

@@ -1,5 +1,5 @@
 use fleet_core::UtcTime;
-use fleet_site::protocol::{Acknowledge, IncidentStep};
+use fleet_site::protocol::{Acknowledge, HaltRecord, IncidentStep};
 use serde_json::json;
 
 use super::*;
@@ -230,19 +230,96 @@ fn orders(fleet: &Fleet) -> Vec<String> {
         .collect()
 }
 
+const AT_DEAD: &str = "a person works at dead [incident]";
+
+/// A halt of these robots, or of the whole site if there are none.
+fn halt_of(robots: &[&str], why: &str) -> HaltRecord {
+    let record = json!({ "name": "h", "all": robots.is_empty(), "robots": robots, "why": why });
+    serde_json::from_value(record).unwrap()
+}
+
+#[test]
+fn only_the_halt_of_its_own_incident_protects_a_person() {
+    let mut fleet = floor_with(&[]);
+    fleet.floor = None;
+    // Whoever gave one of these halts may end it at any time.
+    for why in [
+        "fire drill",
+        "a person works at dead",
+        "a person works at other [incident]",
+    ] {
+        fleet.halts = vec![halt_of(&[], why)];
+        let incidents = all(&fleet, &Acknowledgements::default());
+        let steps = &incidents.iter().find(|it| it.id == "robot:dead").unwrap().steps;
+        assert_eq!(steps[0].orders[0].body["why"], AT_DEAD, "{why}");
+        assert!(steps[1..].iter().all(|step| step.waits), "{why}");
+    }
+    fleet.halts = vec![halt_of(&[], AT_DEAD)];
+    assert_eq!(
+        orders(&fleet),
+        ["", r#"retire {"robot":"dead"}"#, r#"resume {"halts":["h"]}"#]
+    );
+}
+
+#[test]
+fn each_incident_of_many_robots_has_a_halt_of_its_own() {
+    let names = Vec::from_iter((0..30).map(|k| format!("r{k}")));
+    let robots = Vec::from_iter(names.iter().map(|name| (&**name, &**name)));
+    let reason = |id: &str, subjects: &[(&str, &str)]| {
+        let incidents = all(&fleet(vec![trouble(id, subjects)]), &Acknowledgements::default());
+        let mut orders = incidents[0].steps.iter().flat_map(|step| &step.orders);
+        orders.find(|order| order.verb == "halt").unwrap().body["why"].clone()
+    };
+    assert_ne!(reason("empty", &robots), reason("unreachable", &[("box", "r0")]));
+}
+
+#[test]
+fn a_closure_that_was_left_at_another_place_is_moved_to_the_robot() {
+    let mut fleet = floor_with(&[]);
+    fleet.halts = vec![halt_of(&["dead"], AT_DEAD)];
+    fleet.floor.as_mut().unwrap().closures = vec![("around-dead".to_owned(), [20.0, -3.0, 26.0, 3.0])];
+    assert_eq!(
+        orders(&fleet)[0],
+        r#"floor {"close":"around-dead","region":[-3.0,-3.0,3.0,3.0]}"#
+    );
+}
+
+#[test]
+fn nobody_is_sent_to_a_silent_robot_until_its_lease_has_ended() {
+    let mut fleet = floor_with(&[]);
+    fleet.floor = None;
+    fleet.halts = vec![halt_of(&[], AT_DEAD)];
+    let visit_waits = |fleet: &Fleet| {
+        let incidents = all(fleet, &Acknowledgements::default());
+        incidents[0]
+            .steps
+            .iter()
+            .find(|step| step.robot.is_some())
+            .unwrap()
+            .waits
+    };
+    assert!(!visit_waits(&fleet));
+    fleet
+        .findings
+        .as_mut()
+        .unwrap()
+        .may_move
+        .insert("dead".to_owned());
+    assert!(visit_waits(&fleet));
+}
+
 #[test]
 fn work_on_the_floor_waits_until_the_robots_nearby_have_confirmed_their_halt() {
     const RETIRE: &str = r#"retire {"robot":"dead"}"#;
     let mut fleet = floor_with(&[("near", 5.0), ("far", 7.0)]);
-    let halt = r#"halt {"locked":true,"robots":["dead","near"],"why":"a person works at dead"}"#;
+    let halt = r#"halt {"locked":true,"robots":["dead","near"],"why":"a person works at dead [incident]"}"#;
     let close = r#"floor {"close":"around-dead","region":[-3.0,-3.0,3.0,3.0]}"#;
     assert_eq!(
         orders(&fleet),
         [&format!("{halt}, {close}"), "-", &format!("-{RETIRE}"), "-"]
     );
 
-    let record = json!({ "name": "h", "robots": ["dead", "near"], "why": "a person works at dead" });
-    fleet.halts = vec![serde_json::from_value(record).unwrap()];
+    fleet.halts = vec![halt_of(&["dead", "near"], AT_DEAD)];
     fleet.floor.as_mut().unwrap().closures = vec![("around-dead".to_owned(), [-3.0, -3.0, 3.0, 3.0])];
     fleet.robots[1].7 = "halting".to_owned();
     let end = r#"floor {"open":"around-dead"}, resume {"halts":["h"]}"#;
