@@ -1,9 +1,9 @@
 //! A bid in the words of an operator: metres, the time until the task is done, and what urgency adds.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 
 use fleet_core::urgency::class_weight;
-use fleet_core::{Node, Objective, Priority, Standing, TaskId, Terms, Urgency, UtcTime};
+use fleet_core::{Node, Objective, Priority, Standing, Task, TaskId, Terms, Urgency, UtcTime};
 use serde::{Deserialize, Serialize};
 
 /// One part of a bid. The parts of a bid add up to its cost.
@@ -36,25 +36,21 @@ impl BidRates {
     /// This assumes the usual [weights of priorities](class_weight).
     pub fn of(node: &Node, task: TaskId, opened: UtcTime) -> Option<Self> {
         // A task counts as much as the most urgent task that waits for it.
-        let (mut priority, mut chain) = (node.record(task)?.task.priority(), BTreeSet::from([task]));
-        let waiting = node
-            .records()
-            .filter(|record| record.submitted <= opened && !record.task.after().is_empty());
-        let mut waiting = Vec::from_iter(waiting.map(|record| &record.task));
-        loop {
-            let before = waiting.len();
-            waiting.retain(|other| {
-                let follows = other.after().iter().any(|earlier| chain.contains(earlier));
-                if follows {
-                    chain.insert(other.id());
-                    priority = priority.max(other.priority());
-                }
-                !follows
-            });
-            if waiting.len() == before {
-                return Some(BidRates::new(&node.config().objective, priority));
+        let mut priority = node.record(task)?.task.priority();
+        let mut successors = BTreeMap::<TaskId, Vec<&Task>>::new();
+        for record in node.records().filter(|record| record.submitted <= opened) {
+            for earlier in record.task.after() {
+                successors.entry(*earlier).or_default().push(&record.task);
             }
         }
+        let mut pending = vec![task];
+        while let Some(earlier) = pending.pop() {
+            for later in successors.remove(&earlier).unwrap_or_default() {
+                priority = priority.max(later.priority());
+                pending.push(later.id());
+            }
+        }
+        Some(BidRates::new(&node.config().objective, priority))
     }
 
     fn new(objective: &Objective, priority: Priority) -> Self {
