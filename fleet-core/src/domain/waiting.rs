@@ -234,7 +234,7 @@ impl Waiting {
         let list = |names: &mut dyn Iterator<Item = String>| names.collect::<Vec<_>>().join(", ");
         let robot = |robot: &RobotId| name(robot.uuid());
         match self {
-            Waiting::Ending => "it has ended or was called off, which a majority has yet to note".to_string(),
+            Waiting::Ending => "it has ended or was cancelled, which a majority has yet to note".to_string(),
             Waiting::NoMajority { silent } if silent.is_empty() => {
                 "a majority has yet to note it".to_string()
             }

@@ -305,7 +305,7 @@ impl<'a> ReportBuilder<'a> {
             Step::Stopped(robot, why) => {
                 let why = match why {
                     StopReason::Later => "something else comes first".into(),
-                    StopReason::Cancelled => "it was called off".into(),
+                    StopReason::Cancelled => "it was cancelled".into(),
                     StopReason::Revoked => "it is another robot's now".into(),
                     StopReason::Lost(why) => why.to_string(),
                     _ => "told to".into(),
@@ -313,7 +313,7 @@ impl<'a> ReportBuilder<'a> {
                 format!("{} stopped it: {why}.", self.robot_name(*robot))
             }
             Step::Ended(Phase::Done) => "Done.".into(),
-            Step::Ended(Phase::Cancelled) => "Called off.".into(),
+            Step::Ended(Phase::Cancelled) => "Cancelled.".into(),
             Step::Ended(Phase::Failed(reason)) => format!("Given up: {reason}."),
             Step::Ended(_) => "Ended.".into(),
         }
