@@ -117,7 +117,7 @@ class Workspace:
         return self.as_it_was(package)
 
     def as_it_was(self, package: Json) -> Library:
-        """A dependency with the API that this commit was written for. If today's release has another API, the old one is compiled."""
+        """A dependency with the API that this commit was written for. If that API has changed, the old release is compiled."""
         with self.lock:
             if found := self.compiled.find_compatible(package) or self.superseded.get(package["id"]):
                 return found
@@ -145,13 +145,16 @@ class Workspace:
         features = {*own.features, *(self.features[package["id"]] if self.root != ROOT else ())}
         return self.run(tool, package, target, out, features=sorted(features), externs=externs)
 
-    def run(self, tool: list[str], package: Json, target: Json, out: Path, *, features: list[str], externs: dict[str, Path]) -> bool:
+    def run(
+        self, tool: list[str], package: Json, target: Json, out: Path, *, features: list[str], externs: dict[str, Path]
+    ) -> bool:
         """Runs rustc or rustdoc as Cargo would. Returns whether the target compiles."""
         name = target["name"].replace("-", "_")
         command = [*tool, target["src_path"], f"--crate-name={name}", f"--crate-type={target['crate_types'][0]}"]
         command += [f"--edition={target['edition']}", "--cap-lints=allow", f"--out-dir={out}", f"-Ldependency={out}"]
         # Cargo gives each library a folder of its own.
-        command += [f"-Ldependency={library.file.parent}" for library in [*self.compiled.by_id.values(), *self.superseded.values()]]
+        libraries = [*self.compiled.by_id.values(), *self.superseded.values()]
+        command += [f"-Ldependency={library.file.parent}" for library in libraries]
         command += [f'--cfg=feature="{feature}"' for feature in features]
         command += [f"--extern={extern}={file}" for extern, file in externs.items()]
         variables = {
