@@ -28,6 +28,12 @@ PATIENCE = 120  # seconds
 WARNING = "this build lacks the fix for TCP links"
 
 
+def table(page: str, name: str) -> str:
+    """The first block of a page of the manual that begins with this table of `Cargo.toml`."""
+    text = (ROOT / "docs/src" / page).read_text(encoding="utf-8")
+    return str(re.findall(rf"^```toml\n(\[{re.escape(name)}\]\n.*?)^```", text, re.MULTILINE | re.DOTALL)[0])
+
+
 def create(project: Path, name: str, dependencies: str) -> None:
     """Writes a project with the versions that this repository has locked. The program `cart` is the example over TCP."""
     if name == "cart":
@@ -97,10 +103,12 @@ def run(project: Path) -> list[str]:
 
 def main() -> None:
     """Tries the manual's dependencies with and without its patches."""
-    page = (ROOT / "docs/src/embedding.md").read_text(encoding="utf-8")
-    of_inspector, shown = re.findall(r"^```toml\n(.*?)^```", page.replace("URL", ROOT.as_uri()), re.MULTILINE | re.DOTALL)[:2]
+    of_inspector = table("tutorial-rust.md", "dependencies").replace("URL", ROOT.as_uri())
     build_inspector(Path(sys.argv[1]), of_inspector)
-    for name, dependencies, warnings in [("patched", shown, 0), ("unpatched", shown.split("[patch")[0], 1)]:
+    without_tokio = re.sub(r"^tokio = .*\n", "", of_inspector, flags=re.MULTILINE)
+    # The page shows the patches with paths, and says to replace those if the dependency comes from git.
+    patches = re.sub(r'path = "[^"]*"', f'git = "{ROOT.as_uri()}"', table("embedding.md", "patch.crates-io"))
+    for name, dependencies, warnings in [("patched", without_tokio + patches, 0), ("unpatched", without_tokio, 1)]:
         project = Path(sys.argv[1], name)
         create(project, "cart", dependencies)
         cargo(project, "build")

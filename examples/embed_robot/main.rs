@@ -1,7 +1,7 @@
 //! A robot and a coordinator in one thread: what an application writes to take part.
 //!
-//! `cargo run --example embed_robot`. Network, clock and body are simulated here. The body is the one of
-//! `docs/src/embedding.md`. With `--features tracing` the nodes also tell what happens.
+//! `cargo run --example embed_robot`. Network, clock and body are simulated here. The body is the one in
+//! the API documentation of `Pilot`. With `--features tracing` the nodes also tell what happens.
 
 mod cart;
 

@@ -22,11 +22,13 @@ fn a_robot_does_its_tasks() {
 }
 
 #[test]
-fn the_manual_shows_the_body_that_is_run_here() {
+fn the_api_documentation_shows_the_body_that_is_run_here() {
     let body = include_str!("../embed_robot/cart.rs").replace("pub(crate) ", "");
+    let pilot = include_str!("../../fleet-core/src/drive/pilot.rs");
+    let shown = pilot.replace("\n///\n", "\n/// \n").replace("\n/// ", "\n");
     assert!(
-        include_str!("../../docs/src/embedding.md").contains(&body),
-        "copy examples/embed_robot/cart.rs into docs/src/embedding.md, or the other way round"
+        shown.contains(&body),
+        "copy examples/embed_robot/cart.rs into the documentation of `Pilot`, or the other way round"
     );
 }
 

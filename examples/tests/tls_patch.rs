@@ -36,7 +36,7 @@ fn resolve(page: &str, version: &str) -> Output {
 
 #[test]
 fn cargo_fails_where_it_would_take_the_faulty_crate() {
-    let page = "docs/src/library.md";
+    let page = "docs/src/embedding.md";
     let tree = String::from_utf8(resolve(page, "1.10.2").stdout).unwrap();
     assert!(tree.contains("zenoh-link-tls v1.10.2 ("), "{page}: {tree}");
     let moved = resolve(page, "1.10.3");

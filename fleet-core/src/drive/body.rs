@@ -87,6 +87,70 @@ pub trait Body {
 
     /// Returns the result of the work that has just finished, such as a reading. The witnesses
     /// [keep](crate::Node::results) its first 512 bytes with the task.
+    ///
+    /// # Example
+    /// This robot has the ability for an action that reads a gauge. Its coordinator keeps the reading:
+    ///
+    /// ```
+    /// use fleet_core::{Ability, Action, Body, Config, Driver, Euclidean, MemoryNetwork, Node, NodeId, Pilot, Place, Pose};
+    /// use fleet_core::{Progress, Robot, RobotId, RobotSpec, Stop, Task, TaskId, TaskSpec, Time};
+    ///
+    /// struct Inspector {
+    ///     at: Place,
+    ///     reading: Option<String>,
+    /// }
+    ///
+    /// impl Body for Inspector {
+    ///     fn work(&mut self, task: &Task, stop: usize) {
+    ///         let gauge = task.action(stop).and_then(|action| action.parameter("gauge"));
+    ///         self.reading = gauge.map(|gauge| format!("{gauge}: 4.2 bar"));
+    ///     }
+    ///
+    ///     fn result(&mut self) -> Option<String> {
+    ///         self.reading.take()
+    ///     }
+    ///
+    ///     fn drive(&mut self, to: Place) {
+    ///         self.at = to;
+    ///     }
+    ///
+    ///     fn halt(&mut self) {}
+    ///
+    ///     fn look(&mut self, _now: Time) -> Progress {
+    ///         Progress::Finished
+    ///     }
+    ///
+    ///     fn pose(&self) -> Pose {
+    ///         self.at.into()
+    ///     }
+    ///     fn stops_by_itself(&self) -> bool {
+    ///         true // it is simulated by this program. A real body needs a watchdog for that
+    ///     }
+    /// }
+    ///
+    /// fn main() -> Result<(), Box<dyn std::error::Error>> {
+    ///     let (network, id, task) = (MemoryNetwork::new(), NodeId::from_u128(100), TaskId::from_u128(7));
+    ///     let mut chief = Driver::new(Node::coordinator(Config::new(id), id, 1)?, network.join(id));
+    ///     let visit = Task::new(TaskSpec::new(task, vec![Stop::at(Place::at(2.0, 0.0))]))?;
+    ///     let inspect = Action::new("inspect")?.with("gauge", "boiler")?;
+    ///     chief.turn(Time::ZERO, &mut Euclidean).submit(visit.named("Morning check")?.with_action(0, inspect)?)?;
+    ///
+    ///     let body = Inspector { at: Place::at(0.0, 0.0), reading: None };
+    ///     let mut spec = RobotSpec::new(RobotId::from_u128(1), body.at);
+    ///     spec.abilities.insert(Ability::of_action("inspect")?);
+    ///     let (link, process) = (network.join(spec.id.node()), std::process::id().into());
+    ///     let journal = std::env::temp_dir().join(format!("inspector-{process}.journal"));
+    ///     let mut pilot = Pilot::open(journal, Config::new(id), Robot::new(spec)?, process, link, Euclidean, body)?;
+    ///
+    ///     for tick in 0..200 {
+    ///         let now = Time::from_micros(tick * 100_000);
+    ///         chief.step(now, &mut Euclidean);
+    ///         pilot.step(|| now, std::time::SystemTime::now().into());
+    ///     }
+    ///     assert_eq!(chief.node().results(task)[0].text(), "boiler: 4.2 bar");
+    ///     Ok(())
+    /// }
+    /// ```
     fn result(&mut self) -> Option<String> {
         None
     }
@@ -171,6 +235,52 @@ pub trait Body {
     /// Returns what the robot adds to its bids, such as wear or its skill at an action. By default it adds nothing.
     ///
     /// Each step asks, so keep it in a field and return a clone.
+    ///
+    /// # Example
+    /// This price follows a sensor:
+    ///
+    /// ```
+    /// use std::sync::Arc;
+    /// use std::sync::atomic::{AtomicU64, Ordering};
+    /// use std::time::Duration;
+    ///
+    /// use fleet_core::{Body, OwnPrice, Place, Pose, Pricing, Progress, Task, Time};
+    ///
+    /// /// Your driver keeps the temperature up to date.
+    /// #[derive(Debug)]
+    /// struct Arm {
+    ///     degrees: AtomicU64,
+    /// }
+    ///
+    /// impl Pricing for Arm {
+    ///     fn price(&self, task: &Task) -> OwnPrice {
+    ///         let picks = task.actions().any(|(_, action)| action.name() == "pick");
+    ///         match self.degrees.load(Ordering::Relaxed) {
+    ///             80.. if picks => OwnPrice::declined("the arm is hot"),
+    ///             degrees @ 60.. if picks => OwnPrice::new().with_time(Duration::from_secs(degrees - 60)),
+    ///             _ => OwnPrice::new(),
+    ///         }
+    ///     }
+    /// }
+    ///
+    /// struct Humanoid {
+    ///     pose: Pose,
+    ///     arm: Arc<Arm>,
+    /// }
+    ///
+    /// impl Body for Humanoid {
+    ///     fn pricing(&self) -> Option<Arc<dyn Pricing>> {
+    ///         Some(self.arm.clone())
+    ///     }
+    ///
+    ///     fn drive(&mut self, to: Place) { self.pose = to.into(); }
+    ///     fn work(&mut self, _: &Task, _: usize) {}
+    ///     fn halt(&mut self) {}
+    ///     fn look(&mut self, _: Time) -> Progress { Progress::Finished }
+    ///     fn pose(&self) -> Pose { self.pose }
+    ///     fn stops_by_itself(&self) -> bool { false }
+    /// }
+    /// ```
     fn pricing(&self) -> Option<Arc<dyn Pricing>> {
         None
     }

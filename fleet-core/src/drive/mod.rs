@@ -1,5 +1,149 @@
 //! Ready-made loops. A [`Driver`] runs a node over a transport, and an [`Executor`] carries out the node's orders with a
 //! [`Body`]. A [`Pilot`] is both: a whole robot.
+//!
+//! Use this level for a transport other than Zenoh, for a machine without threads, or for a coordinator of your own.
+//! You then make the calls that the `Joiner` of `fleet-zenoh` makes from a settings file. The sections below lead to
+//! those calls.
+//!
+//! # A loop of your own
+//! [`Pilot::step`] computes for up to about 20 ms on a fast core. If your control loop cannot wait that long, let the
+//! `Runner` of `fleet-zenoh` drive the node on its own thread, and command the body with an [`Executor`], as the
+//! example `ros2_bridge` does.
+//!
+//! To write the whole loop yourself, use a [`Driver`]. [`Event`], `Node::permit`, `Node::next_move` and
+//! `Node::report` say what that loop must do. In particular:
+//!
+//! - Ask `Node::next_move` before each drive, and stop the robot on `Event::Resource` with `Change::Lost`.
+//!   `Node::resource_permit` gives the slot and the epoch for a door's controller.
+//! - Send `Report::Ready` before you begin work. Unlike `Report::Begun`, it waits until a majority has stored the
+//!   commitment.
+//! - Do not use such a loop under [traffic control](crate::movement). It does not follow the grants, so the witnesses
+//!   refuse its robot, and **other robots do not avoid that robot**.
+//!
+//! # Long computations
+//! A node must renew leases and obey halts while it plans. It therefore counts its work, and returns after a slice of
+//! about 10 ms on a fast core. A step can hold two slices. If work is left, [`Driver::wake`] and `Node::poll_timeout`
+//! ask for the next call at once. A loop that steps less often still works, but takes longer to finish a plan.
+//!
+//! The node cannot see how long your own code takes. A [`Travel`] of your own must state its costs. An
+//! allocator of your own cannot be interrupted, so keep its calls well below `Config::suspicion`.
+//!
+//! If you have a thread to spare, move long work there with `Node::take_job` and `Node::handle_job`. That thread needs
+//! its own copy of the map. `Runner::spawn_worker` starts such a thread, and `Joiner` and the programs call it. The
+//! node first does what fits into the present call, so a small fleet on a simple map has hardly any jobs.
+//!
+//! The leader prepares its roadmap again when the resources change, or when a robot reports a new size. On a large
+//! floor that can take a second or two, during which the leader plans with the former resources. A robot that is larger
+//! than the roadmap's radius, or may not drive everywhere, waits until the roadmap is ready for it. Leases keep robots
+//! apart in a new resource as soon as the robots know of it.
+//!
+//! If a call comes more than a heartbeat late, the node concludes that it was stalled itself. It gives the other nodes
+//! two heartbeats to be heard before it considers them lost. Leases still run out by the clock.
+//!
+//! # Coordinators of your own
+//! `Config::witnesses` lists the nodes that grant leases, in the same order on every node. `Config::new` names a single
+//! one. Create a coordinator with `Node::coordinator`, under a number that no robot has, since `RobotId` 1 has the node
+//! `NodeId` 1. Run it with [`Driver::step`], give it the calendar with `Turn::set_utc`, and give it commands through
+//! [`Driver::turn`]. `cargo run --example failover` shows three coordinators, of which any one may die.
+//!
+//! | to | use |
+//! |---|---|
+//! | submit a task | `Turn::submit`. Repeat it until `Event::Accepted` says that a majority has stored the task |
+//! | notice two different tasks with one id | `Event::Conflict`, then `Event::Displaced` at each witness whose task loses |
+//! | ask which robot would do a task | `Node::begin_estimate`, then `Node::estimate` until it has an answer |
+//! | see why a task or a robot waits | `Node::why_waiting`, `Node::condition` |
+//! | let a task with `on_loss = ask` go on after `Event::Lost` | `Turn::reopen` |
+//! | know that a majority has stored a command | `Turn::confirm_orders` |
+//! | change a task | `Turn::change_task`, then `Node::change_outcome` until it has an answer |
+//! | confirm a doubted pose | `orders::Command::ConfirmPoses` |
+//! | run recurring tasks | the module [`recurring`](crate::recurring) |
+//!
+//! Show `Event::LeftBehind` to people. It names a witness that was away for too long, which may be this one.
+//!
+//! A witness with a slow disk leaves the lead to another witness, but `Driver::open` does not measure the disk.
+//! Implement `Storage::is_slow`, or call `Node::set_slow_disk`.
+//!
+//! # Joining a fleet
+//! At a real site, call `Node::joining` on each node, so that copied files, lost folders and different settings do no
+//! harm. Nobody checks a node that does not join. `Pilot::open` makes this call for you, and `Driver::open` has an
+//! example. Use `Node::copied` for a journal from a backup, and `Node::newcomer` for a robot that does not know its
+//! witnesses.
+//!
+//! Show three events to people: `KeptOut` (another process has the node's name, or its settings are wrong), `Adopted`
+//! (the fleet has overridden the node's settings) and `Recalled` (the node's journal was lost).
+//!
+//! # A lost journal
+//! A node that joins learns from the other nodes what it has forgotten. A witness that does not join would grant tasks
+//! that robots still own. So if a node does not join, and has lost its journal, take two precautions:
+//!
+//! 1. Use a restart count above any that this node has used. Pass `boot + 1_000_000` to `Node::coordinator` or
+//!    `Node::robot`, with another million for each lost journal. Keep adding that amount at all later starts.
+//! 2. If the witness stops within one guard (the lease plus the margin for clock drift) of that start, or before a
+//!    `submit` succeeds, move the new journal away too, and begin again at step 1.
+//!
+//! A node without any journal needs a higher `boot` at each start. Otherwise a robot could resume a task that another
+//! robot now owns. Witnesses may run without a journal, as long as a majority of them never loses its memory at once.
+//!
+//! # A fleet without a server
+//! A node does none of the following by default. Set it up on every node, before the first step.
+//!
+//! | to | use |
+//! |---|---|
+//! | let the fleet replace its witnesses | `Node::manage_witnesses`, and `Node::hand_over` before a node leaves |
+//! | follow those changes | `Event::Witnesses`, `Event::MajorityLost` |
+//! | accept commands from other nodes | `Node::set_rights`, for example with `Rights::all()` |
+//! | ask the fleet from any node | `Node::send_order`, `ask_end`, `ask_status`, `ask_for_robots`; repeat until answered |
+//! | send messages | `Node::send_message`, `Event::Message` |
+//! | let groups work while they are cut off | `Node::set_cut_off` |
+//! | follow a fleet without a vote | `Node::observer` |
+//!
+//! Through an observer, `fleetctl` can also reach a witness of your own, if that witness calls `set_rights`.
+//!
+//! # Strategy and timings
+//! The choices of a settings file are the fields `strategy`, `scheduling` and `scheme` of [`Config`](crate::Config).
+//! There, `urgency-based` is `Scheme::Ageing`, and `auction-regret` is `rule = Rule::Regret`. To rank tasks by a rule
+//! of your own, give every node the same `PriorityScheme` with `Node::with_scheme`. `Node::set_strategy` changes the
+//! strategy of a working fleet. `Node::mode` shows how a robot gets its tasks at the moment, and `Event::Mode` reports
+//! a change.
+//!
+//! To derive the timings, describe your worst link in a `LinkBudget`, or measure it with `fleet_zenoh::link`. Then give
+//! all nodes the `Config` of a [`pattern`](crate::pattern), such as
+//! `Pattern::RobotCloud.config(&robots, &servers, &link)`. With `fleet-zenoh`, pass `link.over_tcp()`.
+//!
+//! # Resources and loads
+//! A [`Pilot`] waits for [resources](crate::resource) by itself, and calls [`Body::enter`], which must not block. The
+//! example `door` shows how a door's controller checks epochs.
+//!
+//! A pilot also tracks loads. Its body must keep its load after a halt, and be able to start interrupted work again. If
+//! the body cannot tell how far a pick has come, it returns [`Progress::InDoubt`].
+//!
+//! When a task is cancelled during its work, the body may need time to stow an arm. It says so by returning
+//! [`Progress::Busy`] after the halt, and gets no drive until it has finished. Meanwhile `standstill` returns
+//! `Standstill::Work`. If that takes longer than [`Notice::WindDown`] allows, the robot counts as unhealthy, so that
+//! other robots get the tasks that it has not begun.
+//!
+//! `Node::commitments`, `Node::stranded_loads`, `Event::Stranded` and `Event::Carried` show what robots carry. To
+//! recover a load, use `Turn::clear_load`, `Turn::deliver_load` or `Commitment::unloading_tasks`. Pass the commands of
+//! people to `Node::give_order` instead, as `Command::Clear`, `Deliver` or `Unload`. Submit their tasks in that way
+//! too, because `Command::Submit` refuses a forged unloading task, and `Turn::submit` does not.
+//!
+//! # When a pose counts as a jump
+//! A robot whose pose has jumped neither drives nor works (promise P1 of the manual). A *jump* is a step between two
+//! poses that is longer than the sum of three allowances:
+//!
+//! 1. **Noise and corrections** get 0.15 m, plus twice the stated pose error.
+//! 2. **A person who pushes or steers the body** gets 0.5 s at 1.5 m/s, or at the body's own speed if that is higher. A
+//!    body that states the age of its pose gets only the time between the two poses, plus 0.1 s. A body whose poses
+//!    come more slowly gets up to 2 s. If the body's stated `dock` is longer than this distance, `dock` counts instead.
+//! 3. **A drive** gets twice the robot's speed, for the time that it has driven since the last pose. After poses were
+//!    held up, it gets up to 3 s more, and this extra time fades within 30 s. Under traffic control, the allowance
+//!    counts only along the lines of the robot's path.
+//!
+//! So a standing humanoid that states nothing is doubted from 0.9 m on. A fall explains 2 m. A pose exactly at the end
+//! of a drive is not a jump, and neither is a pose at either end of a ride in a lift.
+//!
+//! Without traffic control, the robot believes the first pose after a time without a pose. If its body rides lifts, it
+//! also believes all poses from the start of a drive until the body has arrived.
 
 mod arrival;
 mod body;

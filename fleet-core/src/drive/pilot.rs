@@ -25,7 +25,94 @@ const CALENDAR_ERROR: Duration = Duration::from_millis(100);
 /// a lease runs out, when the pose is not valid, when a [safety check](Body::health) fails, when the journal
 /// fails, and when it is dropped. [`standstill`](Self::standstill) says why the body stands.
 ///
-/// The [crate's first page](crate) has a whole example.
+/// [`step`](Self::step) returns the node's events, which need no action. Call it again by [`wake`](Self::wake) at the
+/// latest. A body that had to stand still goes on by itself when the cause is gone.
+///
+/// # What a pilot needs
+/// - A file for its journal. If that file is lost or damaged, move it away and start again.
+/// - A [`Config`](crate::Config), which names the witnesses. Its `stopping`, by default 0.5 s, must cover a safe stop
+///   plus the longest time between two steps.
+/// - A [`Robot`](crate::Robot). By default it drives 1 m/s, and has no abilities, load or battery.
+/// - A number that you draw at random at each start, so that the fleet notices two processes with the same name.
+/// - A [`Transport`], such as the `ZenohTransport` of `fleet-zenoh`, or a [`MemoryNetwork`](crate::MemoryNetwork)
+///   within one thread.
+/// - A [`Travel`] for distances: [`Euclidean`](crate::Euclidean) for straight lines, a site's map from the crate
+///   `fleet-maps`, or your own, as in the example `custom_travel`.
+///
+/// If your control loop cannot wait for a step, see the [module's page](crate::drive) for other ways to run a node.
+///
+/// # Example
+/// This is a whole robot, with a coordinator beside it, on a simulated network and clock.
+/// `cargo run --example embed_robot` runs the same body.
+///
+/// ```
+/// use fleet_core::{Body, Place, Pose, Progress, Task, Time};
+///
+/// /// A cart on a rail, which drives 1 m/s. Your body calls its navigation and its gripper.
+/// #[derive(Default)]
+/// struct Cart {
+///     x: f64,
+///     goal: f64,
+///     now: Time,
+///     works_until: Time,
+/// }
+///
+/// impl Body for Cart {
+///     fn drive(&mut self, to: Place) {
+///         self.goal = to.point().expect("a site without numbered places").x();
+///     }
+///
+///     fn work(&mut self, task: &Task, stop: usize) {
+///         println!("robot: works at {} m", self.x);
+///         self.works_until = self.now + task.stops()[stop].service;
+///     }
+///
+///     fn halt(&mut self) {
+///         (self.goal, self.works_until) = (self.x, self.now);
+///     }
+///
+///     fn look(&mut self, now: Time) -> Progress {
+///         let metres = now.since(self.now).as_secs_f64();
+///         (self.x, self.now) = (self.goal.clamp(self.x - metres, self.x + metres), now);
+///         match self.x == self.goal && now >= self.works_until {
+///             true => Progress::Finished,
+///             false => Progress::Busy,
+///         }
+///     }
+///
+///     fn pose(&self) -> Pose {
+///         Place::at(self.x, 0.0).into()
+///     }
+///
+///     fn stops_by_itself(&self) -> bool {
+///         true // it is simulated by this program. A real body needs a watchdog for that
+///     }
+/// }
+///
+/// fn main() -> Result<(), Box<dyn std::error::Error>> {
+///     use fleet_core::{Config, Driver, Euclidean, MemoryNetwork, Node, NodeId, Phase, Pilot};
+///     use fleet_core::{Robot, RobotId, RobotSpec, Stop, TaskId, TaskSpec};
+///
+///     let (network, id, task) = (MemoryNetwork::new(), NodeId::from_u128(100), TaskId::from_u128(7));
+///     let mut chief = Driver::new(Node::coordinator(Config::new(id), id, 1)?, network.join(id));
+///     let visit = Task::new(TaskSpec::new(task, vec![Stop::at(Place::at(2.0, 0.0))]))?;
+///     chief.turn(Time::ZERO, &mut Euclidean).submit(visit)?;
+///
+///     let robot = Robot::new(RobotSpec::new(RobotId::from_u128(1), Place::at(0.0, 0.0)))?;
+///     let process = std::process::id().into(); // a real robot draws this at random
+///     let journal = std::env::temp_dir().join(format!("cart-{process}.journal"));
+///     let link = network.join(robot.id().node());
+///     let mut pilot = Pilot::open(journal, Config::new(id), robot, process, link, Euclidean, Cart::default())?;
+///
+///     for tick in 0..200 {
+///         let now = Time::from_micros(tick * 100_000);
+///         chief.step(now, &mut Euclidean);
+///         pilot.step(|| now, std::time::SystemTime::now().into());
+///     }
+///     assert_eq!(chief.node().record(task).unwrap().state.phase, Phase::Done);
+///     Ok(())
+/// }
+/// ```
 #[derive(Debug)]
 pub struct Pilot<B: Body, M: Travel, T: Transport, S: Storage = MemoryStorage> {
     /// The first field, so that a drop halts the body before it closes anything.

@@ -6,6 +6,53 @@ use crate::movement::Footprint;
 use crate::place::Pose;
 
 /// The state of a body. What it does not know is `None`. [`Body::read_state`](super::Body::read_state) returns it.
+///
+/// # Example
+/// This body reports falls, the age of its pose and new localisations, and turns to the headings of stops. A body that
+/// wraps another body must pass on both `read_state` and `obey`.
+///
+/// ```
+/// use std::time::Instant;
+///
+/// use fleet_core::drive::{BodyCommand, BodyState, Mode};
+/// use fleet_core::{Body, Place, Pose, Progress, Task, Time};
+///
+/// /// Stands in for a humanoid. Your driver keeps these fields up to date.
+/// struct Humanoid {
+///     pose: Pose,
+///     measured: Instant,
+///     markers_seen: u64,
+///     lies: bool,
+/// }
+///
+/// impl Body for Humanoid {
+///     fn read_state(&self) -> BodyState {
+///         let mut state = BodyState::of(self);
+///         state.pose_age = Some(self.measured.elapsed());
+///         state.localisations = self.markers_seen; // each increase ends a doubt
+///         if self.lies {
+///             state.mode = Mode::Fallen;
+///             state.footprint = state.footprint.with_radius(0.9).expect("in range");
+///         }
+///         state
+///     }
+///
+///     fn obey(&mut self, command: BodyCommand<'_>) -> bool {
+///         match command {
+///             BodyCommand::Turn(to) => self.pose = Pose::new(to.place, to.heading.unwrap_or(self.pose.heading())),
+///             other => return other.give_to(self),
+///         }
+///         true
+///     }
+///
+///     fn drive(&mut self, to: Place) { self.pose = to.into(); }
+///     fn work(&mut self, _: &Task, _: usize) {}
+///     fn halt(&mut self) {}
+///     fn look(&mut self, _: Time) -> Progress { Progress::Finished }
+///     fn pose(&self) -> Pose { self.pose }
+///     fn stops_by_itself(&self) -> bool { false }
+/// }
+/// ```
 #[derive(Clone, Copy, Default, PartialEq, Debug)]
 #[non_exhaustive]
 pub struct BodyState {

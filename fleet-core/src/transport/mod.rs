@@ -1,4 +1,15 @@
 //! Transports: how frames get from node to node.
+//!
+//! # Narrow links
+//! If your transport carries only short frames, set `limits.frame` of the [`Config`](crate::Config) to their size,
+//! which must be 32 bytes or more, or return [`SendError::TooLong`]. The node then sends longer messages in pieces.
+//!
+//! If its rate is low, call `Config::check_bit_rate`, which refuses a shared link that cannot even carry the
+//! heartbeats. A working fleet needs two to three times that rate. Return [`SendError::Full`] when your queue is full.
+//! The node then repeats its messages up to eight times more slowly, and reports `Event::LinkTooNarrow` if a minute of
+//! that does not help.
+//!
+//! `Sim::set_bit_rate` simulates such a link.
 
 mod memory;
 

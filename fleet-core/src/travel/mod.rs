@@ -82,6 +82,9 @@ pub trait Travel {
 
     /// Returns how much processor time the answers take, so that a node can keep each of its calls short. By default
     /// they are taken to cost nothing.
+    ///
+    /// Implement this if your map searches. A map that wraps another map must pass on this method and
+    /// [`estimate`](Self::estimate). Otherwise the node takes each search for free, and its calls become long.
     fn costs(&self) -> Costs {
         Costs::default()
     }

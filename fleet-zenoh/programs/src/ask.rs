@@ -223,6 +223,23 @@ pub enum AskError {
 }
 
 /// A client that sends questions to the orchestrators of a fleet.
+///
+/// [`fleet_site::protocol`] has a type for each message, and needs no Zenoh. A request returns the matching type of
+/// answer, whose `json` is the answer as it came. `fleet_site::names::readable` replaces the UUIDs in a text by the
+/// names that the client has seen in answers.
+///
+/// ```ignore
+/// use fleet_deploy::ask::{AskError, Client};
+/// use fleet_site::protocol::{Cancel, GetStatus};
+///
+/// fn cancel_if_nobody_works(client: &Client, task: &str) -> Result<bool, AskError> {
+///     if client.request(&GetStatus::default())?.alive() > 0 {
+///         return Ok(false);
+///     }
+///     let answer = client.request(&Cancel::new(vec![task.to_owned()]))?;
+///     Ok(answer.refused.is_empty())
+/// }
+/// ```
 #[derive(Clone, Debug)]
 pub struct Client {
     /// The Zenoh session that carries the questions.

@@ -18,7 +18,8 @@ const REFUSALS: usize = 8;
 const REASON: usize = 200;
 
 /// Receives tasks from ROS nodes until it is dropped. A request is a `std_msgs/String` with a task in JSON, with the
-/// fields of [`TaskSpec`](fleet_core::TaskSpec).
+/// fields of [`TaskSpec`](fleet_core::TaskSpec). Each action comes with the number of its stop:
+/// `"actions": [[0, {"name": "pick", "parameters": {"item": "box-7"}}]]`.
 ///
 /// **Anyone who may publish on the topic can order tasks.** Restrict it with Zenoh's access control. A task that could
 /// [unload a stranded load](Commitment::is_unloading) is refused.

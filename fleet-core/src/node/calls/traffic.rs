@@ -18,6 +18,22 @@ impl Node {
     /// Robots learn of traffic control from the witnesses. A witness whose roadmap or tolerance differs from most others, or
     /// that has none, is [kept out](Self::kept_out). After a change of those, robots keep what they were granted.
     ///
+    /// `SiteMap::roadmap` of the crate `fleet-maps` derives a roadmap from a map. Pass `SiteMap::walls` to
+    /// `Rules::with_walls`, so that robots can leave the lanes and have different sizes. `Settings::traffic_rules` of
+    /// the crate `fleet-site` makes the rules from a settings file. `Node::floor` shows the grants, and
+    /// `Turn::order_floor` takes the commands of people.
+    ///
+    /// # Example
+    /// ```no_run
+    /// use fleet_core::movement::{Roadmap, Rules};
+    /// use fleet_core::{Invalid, Node};
+    ///
+    /// fn control(witness: &mut Node, roadmap: Roadmap) -> Result<(), Invalid> {
+    ///     // The radius of the roadmap includes the tolerance of 0.1 m.
+    ///     witness.control_movement(Rules::new(roadmap, 0.1)?.with_robots(20))
+    /// }
+    /// ```
+    ///
     /// # Errors
     /// If this node is no witness, or the [resources](crate::resource) cover too many lanes.
     pub fn control_movement(&mut self, rules: Rules) -> Result<(), Invalid> {

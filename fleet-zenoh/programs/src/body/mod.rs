@@ -32,6 +32,11 @@ pub(crate) use verdicts::Verdicts;
 /// A robot's body for [`robot::serve`](crate::robot::serve). It does one thing at a time, and no call may take long.
 ///
 /// This is [`fleet_core::Body`] with the times of the system. The same loop moves both.
+///
+/// Choose this trait only if your program needs all that the program `robot` has: health checks, metrics, ROS 2 topics,
+/// uploads and updates. It differs from [`fleet_core::Body`] in three ways. Each command comes with an [`Instant`],
+/// work at a stop starts with [`execute`](Self::execute), and progress is reported as [`Doing`], with
+/// [`classify`](Self::classify) for the kind of a failure.
 pub trait Body: Send {
     /// Starts to drive to the place `to`.
     fn drive(&mut self, to: Place, now: Instant);

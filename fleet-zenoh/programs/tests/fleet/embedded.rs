@@ -290,7 +290,7 @@ fn the_robot_depends_on_no_web_server_telemetry_nvml_or_simulator() {
     let folder = folder("embedded-crate");
     let head = "[workspace]\n[package]\nname = 'cart'\nedition = '2024'\n";
     // This robot needs no patch. It gets those of the manual here, to show that they take effect.
-    let patches = &blocks_of("library.md", "The Zenoh adapter", "toml")[0];
+    let patches = &blocks_of("embedding.md", "Patch Zenoh", "toml")[0];
     let manifest = format!("{head}{}{patches}", blocks("toml")[0]);
     fs::write(folder.join("Cargo.toml"), manifest).unwrap();
     fs::copy(checkout().join("Cargo.lock"), folder.join("Cargo.lock")).unwrap();

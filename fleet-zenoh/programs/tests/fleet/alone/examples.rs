@@ -122,10 +122,9 @@ fn a_body_that_says_nothing_of_a_watchdog_is_warned() {
 #[test]
 fn the_manual_and_the_crate_show_the_whole_examples_which_are_short() {
     assert!(EXAMPLE.lines().count() <= 60 && ASYNC_EXAMPLE.lines().count() <= 70);
-    let manual = "../../docs/src/embedding.md";
     for (page, example) in [
-        (manual, EXAMPLE),
-        (manual, ASYNC_EXAMPLE),
+        ("../../docs/src/tutorial-rust.md", ASYNC_EXAMPLE),
+        ("../README.md", EXAMPLE),
         ("../README.md", ASYNC_EXAMPLE),
     ] {
         let text = std::fs::read_to_string(std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join(page));
