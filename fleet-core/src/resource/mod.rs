@@ -27,6 +27,49 @@
 //!   A request that cannot be served yet keeps later requests from the slots that it needs, unless it waits for a
 //!   body that is stuck, or with a task for a charger.
 //!
+//! # How long a robot waits
+//! By R4, a robot waits at most a minute without faults, plus one use and handover by each other robot. There are five
+//! exceptions:
+//!
+//! - A robot that waits behind a stuck robot lets other robots pass. Its bound counts from when the stuck robot has
+//!   left.
+//! - A robot that needs a charger's place for a task also lets other robots pass.
+//! - A robot that already stands on a charger, after a task there, may charge first.
+//! - A robot goes to the end of a charger's queue in favour of a robot that cannot wait. Its bound then counts anew.
+//! - A robot may prefer to wait for a nearer charger. That adds at most the driving time that it saves.
+//!
+//! # After a fault
+//! When its lease on a resource ends, a robot stops working or charging, and gives its task back. If a robot cannot
+//! reach or use a charger, it tries again after 2 to 128 s, at another charger if possible. It stays away for longer
+//! from a charger at which its level did not rise.
+//!
+//! To keep B2, some robots hold resources even without a lease:
+//!
+//! - A robot that is halted, restarted, unsafe or empty, or that has no path, holds the resources that it stands in.
+//! - A robot without a valid pose holds all resources that it may have entered.
+//! - A lost robot holds all that it was granted, until it reports where it stands. So does a robot that drives without
+//!   traffic control and does not stop by itself.
+//!
+//! After a lost report, a witness may keep two slots of a resource for one robot, until it has asked the robot which
+//! slot it uses. A robot that has restarted inside the resource keeps both slots until it leaves.
+//!
+//! # When a resource changes
+//! A robot obeys an added or changed resource as soon as it has that version of the settings:
+//!
+//! - A robot whose path leads through the resource brakes, and asks for it. If it was very near, it may roll in.
+//! - A robot that stands in the resource holds it, and pauses its work until it has the lease. An idle robot leaves.
+//! - A robot that charges there, or drives there to charge, asks for a charger again.
+//! - A robot that is new, has restarted or was lost gets no task before it knows the resource.
+//! - A robot that does not confirm the change within a `lease` counts as lost until it does. The orchestrators log its
+//!   name.
+//!
+//! When a resource is removed, a robot whose path leads through it goes on without a lease. A robot that charges there,
+//! or drives there to charge, asks for another charger.
+//!
+//! No robot gets a site's first resource until a majority of the orchestrators knows that resource. An orchestrator
+//! that was down at that time may have to reach all other orchestrators before it grants leases. If you replace all
+//! orchestrators while the site has no resource, and then add a former resource again, its epochs start over.
+//!
 //! # Plans
 //! Witnesses forecast each turn from the queue, and from known or measured holds. A robot gets the charger with the least wait
 //! plus drive. A robot that waits with a begun task plans and bids with that delay, and the coordinator plans with it.
