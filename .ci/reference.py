@@ -1,20 +1,38 @@
 #!/usr/bin/env python3
-"""Makes the manual's tables of verbs, flags and HTTP paths, from the programs' help and from openapi.json.
+"""Makes the manual's tables of verbs, flags, HTTP paths and metrics, from the programs and from openapi.json.
 
 Run this after `cargo test --workspace --no-run`. It fails if a page is out of date. With `--write` it updates the pages.
 """
 
 import json
 import re
+import subprocess
 import sys
+import tempfile
+import time
 from collections import defaultdict
 from collections.abc import Callable, Iterator
+from contextlib import ExitStack, closing, suppress
+from http.client import HTTPConnection
+from pathlib import Path
 
-from manual import ROOT, TARGET, help_of, verbs_of
+from manual import PATIENCE, ROOT, TARGET, end, help_of, verbs_of
+from ports import free_port
 
 PROGRAMS = ["fleetctl", "orchestrator", "robot", "router", "scheduler", "demo", "offload", "simulate", "solve"]
 # A flag, and its help: beside it, or on the lines below.
 FLAG = re.compile(r"^ {2,6}(?:-\w, )?(--[a-z][a-z0-9-]*(?:[ =]\S+)*)(.*\n(?: {10}.*\n|\n(?= {10}))*)", re.MULTILINE)
+# A metric of /metrics: its name, its description, its type, and the labels of its first series.
+METRIC = re.compile(r"^# HELP (\w+) (.*)\n# TYPE \1 (\w+)\n\1\w*\{(.*)\}", re.MULTILINE)
+# A site that has every metric: it has a size, and its robot has lost an ability.
+SITE = """
+size = 1
+orchestrator = "orchestrator-1"
+robot = { id = "amr-1", abilities = ["inspect"] }
+health.checks.lidar = { file = "missing", loses = ["inspect"] }
+"""
+# These metrics have no series until the programs have met, and the robot's check has failed.
+LATE = {"fleet_health_ability_lost", "fleet_link_round_trip_seconds", "fleet_frame_bytes", "fleet_health_changes"}
 
 
 def cell(text: str) -> str:
@@ -83,9 +101,49 @@ def http_paths() -> list[str]:
     return table("| request | what it does |", rows)
 
 
+def scrape(port: int) -> list[tuple[str, str, str, str]]:
+    """The metrics of the program at this port, or none while it does not listen yet."""
+    with suppress(OSError), closing(HTTPConnection("127.0.0.1", port, timeout=PATIENCE)) as connection:
+        connection.request("GET", "/metrics")
+        return METRIC.findall(connection.getresponse().read().decode())
+    return []
+
+
+def scrape_site() -> dict[str, list[tuple[str, str, str, str]]]:
+    """Runs a small site, and returns the metrics of each program once they are complete."""
+    link = f"tcp/127.0.0.1:{free_port()}"
+    ports = {name: free_port() for name in ["orchestrator", "robot", "router", "scheduler"]}
+    with tempfile.TemporaryDirectory() as folder, ExitStack() as running:
+        Path(folder, "site.toml").write_text(SITE, encoding="utf-8")
+        for name, port in ports.items():
+            links = {"orchestrator": ["--listen", link], "router": ["--listen", f"tcp/127.0.0.1:{free_port()}"]}
+            command = [str(TARGET / "debug" / name), "--config", "site.toml", "--metrics", str(port), "--log-level", "error"]
+            program = running.enter_context(subprocess.Popen([*command, *links.get(name, ["--connect", link])], cwd=folder))
+            running.callback(end, program)
+        deadline = time.monotonic() + PATIENCE
+        while time.monotonic() < deadline:
+            found = {name: scrape(port) for name, port in ports.items()}
+            if all(found.values()) and all({metric[0] for metric in found[name]} >= LATE for name in ["orchestrator", "robot"]):
+                return found
+            time.sleep(0.5)
+    raise TimeoutError(f"a program has not started, or lacks one of {sorted(LATE)}")
+
+
+def metrics() -> list[str]:
+    """The table of metrics, from what the programs serve."""
+    scraped, owners = scrape_site(), defaultdict(list)
+    for program, found in scraped.items():
+        for name, text, kind, series in found:
+            labels = [f"`{label}`" for label in re.findall(r'(\w+)="', series) if label not in ("fleet", "program")]
+            owners[f"| `{name}{'_total' if kind == 'counter' else ''}` | {kind} | {', '.join(labels)} | {cell(text)} |"].append(program)
+    rows = [f"{row} {'all' if names == list(scraped) else ', '.join(names)} |" for row, names in sorted(owners.items())]
+    return table("| metric | type | labels | meaning | programs |", rows)
+
+
 PARTS: dict[str, tuple[str, Callable[[], list[str]]]] = {
     "programs": ("docs/src/commands.md", programs),
     "paths": ("docs/src/interfaces.md", http_paths),
+    "metrics": ("docs/src/interfaces.md", metrics),
 }
 
 
@@ -94,9 +152,9 @@ def main() -> int:
     status = 0
     for name, (page, make) in PARTS.items():
         text = (ROOT / page).read_text(encoding="utf-8")
-        begin, end = f"<!-- made by .ci/reference.py: {name} -->\n", "<!-- end -->"
+        begin = f"<!-- made by .ci/reference.py: {name} -->\n"
         before, rest = text.split(begin)
-        made = before + "\n".join([begin, *make(), rest[rest.index(end) :]])
+        made = before + "\n".join([begin, *make(), rest[rest.index("<!-- end -->") :]])
         if sys.argv[1:] == ["--write"]:
             (ROOT / page).write_text(made, encoding="utf-8")
         elif made != text:

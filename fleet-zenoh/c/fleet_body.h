@@ -1,4 +1,5 @@
-/* A robot's body in C99 or C++11: the body's side of the protocol of `robot --body socket:PATH`. See docs/src/c.md.
+/* A robot's body in C99 or C++11: the body's side of the protocol of `robot --body socket:PATH`.
+ * See docs/src/body-protocol.md.
  * It needs only POSIX, starts no thread, and allocates once. Use a fleet_body from one thread at a time.
  * SPDX-License-Identifier: MIT OR Apache-2.0 */
 #ifndef FLEET_BODY_H

@@ -62,10 +62,10 @@ async function tutorial() {
   await reader.end("SIGTERM");
 }
 
-// The example of the manual's page, with its files and commands.
+// The example of the manual's page, with its files and commands up to the picture.
 async function site() {
   const [link, http] = await freePorts(2);
-  const text = fs.readFileSync(path.join(ROOT, "docs/src/live.md"), "utf8")
+  const text = fs.readFileSync(path.join(ROOT, "docs/src/live.md"), "utf8").split("images/live-site.webp")[0]
     .replaceAll("../fleet-core/", `${ROOT}/`).replaceAll(":7447", `:${link}`).replaceAll("--http 8080", `--http ${http}`);
   const quiet = "health.checks.cpu.warn = 101\n"; // a busy machine would add alerts of its own
   fs.writeFileSync(file("quiet.toml"), quiet);

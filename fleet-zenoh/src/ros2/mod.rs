@@ -12,7 +12,7 @@
 //! - [`Navigator`] drives a robot of ROS 2 by the action `NavigateToPose`, and [`Worker`] lets it work at a stop.
 //! - [`Ros2Node`] publishes and receives any topic whose type is among the [messages](message). [`cdr`] encodes them.
 //!
-//! In the manual, `docs/src/ros2.md` is the guide, and `docs/src/interfaces.md` has the topics.
+//! In the manual, `docs/src/ros2.md` is the guide, and `docs/src/robot-interfaces.md` has the topics.
 //!
 //! # On the wire
 //! | part | form |

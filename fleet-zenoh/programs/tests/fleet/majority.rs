@@ -179,7 +179,7 @@ fn a_task_may_come_after_one_that_was_submitted_earlier() {
     let first = r#"{"id": "shelf-6", "stops": [{"x": 1, "y": 1, "service": 1}]}"#;
     assert!(fleet.ctl_with(&["submit"], first).status.success());
     // The task that the manual shows.
-    let manual = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/src/tasks.md");
+    let manual = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/src/interfaces.md");
     let text = fs::read_to_string(manual).unwrap();
     let example = text
         .split("```json\n")

@@ -224,7 +224,7 @@ fn a_site_keeps_the_lease_that_an_earlier_build_has_derived_from_its_link() {
 /// The files and commands of the manual, as they stand there but for the port.
 #[test]
 fn the_three_commands_of_the_manual_start_a_site() {
-    let manual = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/src/operations.md");
+    let manual = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/src/deploy.md");
     let manual = fs::read_to_string(manual).unwrap();
     let section = manual.split("## Three commands").nth(1).expect("the section");
     let section = section.split("\n## ").next().unwrap();

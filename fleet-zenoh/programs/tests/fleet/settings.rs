@@ -57,13 +57,15 @@ fn a_flag_beats_the_environment_and_that_beats_the_file() {
 #[test]
 fn the_files_of_the_manual_are_read() {
     let manual = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/src");
-    for page in ["operations.md", "settings.md", "security.md", "events.md"] {
+    for page in ["deploy.md", "settings.md", "security.md", "monitoring.md"] {
         let text = fs::read_to_string(manual.join(page)).unwrap();
         let files: Vec<&str> = text
             .split("```toml\n")
             .skip(1)
             .map(|rest| rest.split("```").next().unwrap())
             .filter(|file| !file.starts_with("[patch.")) // for Cargo
+            .filter(|file| !file.starts_with("# placement.toml")) // for `fleetctl place`
+            .filter(|file| !file.starts_with("# settings/")) // for `fleetctl settings apply`
             .collect();
         assert!(!files.is_empty(), "{page}");
         for file in files {

@@ -109,10 +109,12 @@ fn a_deadline_in_the_past_gets_a_remark() {
 
 #[test]
 fn the_example_of_the_manual_prints_what_it_says() {
-    let page = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/src/tasks.md");
+    let page = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/src/client.md");
     let (page, folder) = (fs::read_to_string(page).unwrap(), folder("manual-task-list"));
+    let (_, section) = page.split_once("\n## Import another system's export\n").unwrap();
     let block = |kind: &str| {
-        page.split("```")
+        section
+            .split("```")
             .find_map(|part| part.strip_prefix(kind))
             .unwrap()
     };

@@ -163,7 +163,7 @@ class Run:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("model", type=Path, help="the folder with g1.xml and policy.npz")
-    source, page = inspect.getsource(adapter), Path(__file__).parents[4] / "docs/src/humanoids.md"
+    source, page = inspect.getsource(adapter), Path(__file__).parents[4] / "docs/src/python.md"
     if len(source.splitlines()) > 20 or inspect.getsource(adapter.join) not in page.read_text(encoding="utf-8"):
         sys.exit("error: the adapter has more than 20 lines, or the manual shows another")
     world = World(parser.parse_args().model, hall.scene(), hall.STARTS)
