@@ -14,6 +14,12 @@
 //! # Levels
 //! A fleet knows only one plane. So a [`SiteMap`] lays its levels side by side along x, and the first level keeps its
 //! coordinates. [`SiteMap::point`] and [`SiteMap::locate`] convert between a level and that plane.
+//!
+//! # Distances on large maps
+//! If one search of a map would take more than 0.3 ms, the map also offers estimates. It picks up to 1,536 busy corners as
+//! hubs, and computes the distances between them. The first time that a place is used, the map finds the paths to the hubs
+//! nearby, and keeps them. An estimate is the length of a real path, so it is never too short. Maps with one-way lanes
+//! have only exact distances.
 
 mod error;
 mod formats;

@@ -79,6 +79,40 @@
 //! While a charger is taken, the leader tells all robots when each charger will be free. A robot whose tasks would leave
 //! it below [`charge_below`](crate::Config::charge_below) adds the wait, the drive and the charging to its bid, and to
 //! the time at which it is free.
+//!
+//! # Charging
+//! A robot that charges takes only `critical` tasks, and only once it stands at the charger and has the charge for the
+//! task. Afterwards it charges again, unless it is nearly full, or has enough charge and finds no free charger.
+//!
+//! Under traffic control, a robot chooses again when its size, a closure or an immobile robot cuts its charger off. A robot
+//! that is still waiting for a charger also chooses again when a path opens. If it gets no floor towards its charger for
+//! two minutes, it tries another charger. If it can reach none, it waits for a path and holds no charger. It still takes
+//! tasks until it needs to charge.
+//!
+//! ## Top-ups
+//! The leader sends an idle robot to a free charger if the robot is more than 10 percentage points below `charge_to`, and
+//! is neither halted nor drained. The robot gives way to a robot that needs the charger, and to an idle robot that is 25
+//! points emptier. A robot that is halted on a charger keeps it. Chargers that are not resources get no top-ups, since the
+//! fleet does not know whether they are free.
+//!
+//! ## When chargers are scarce
+//! The leader asks whether each waiting robot would still have half of its reserve, and at least 6 %, if every robot ahead
+//! of it stayed as long as the present robot has. As long as all would, nobody is disturbed, because each change of robots
+//! leaves the charger unused for a moment.
+//!
+//! When a robot cannot wait, the robots whose batteries would last one and a half times as long make way for it. Such a
+//! robot goes to the end of the queue. If it is on the charger, it leaves, and then works or queues again, depending on
+//! its level. So that robots do not keep swapping places, a robot first charges for five minutes, or for 30 s if it has
+//! already gained 10 points.
+//!
+//! ## When a charge stops rising
+//! A robot whose charge has stopped at 50 % or more takes that level as its limit. For two hours it goes to no charger for
+//! more, unless a begun task needs that. Each charge that it needs anyway shows whether the limit still holds. Lowering
+//! the robot's `charge_to` ends the warning.
+//!
+//! Below 50 %, the robot blames the charger. Somebody may repair it, so the robot is willing to try it again after 5
+//! minutes, and then after 10, 20 and 40, or sooner if its battery would not last. The warning ends when the robot has
+//! charged there, or has not been back for two hours after such a pause.
 
 mod epoch_bound;
 mod forecast;

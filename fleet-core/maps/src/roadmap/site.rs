@@ -23,6 +23,37 @@ enum Places {
 }
 
 /// The [`Roadmap`] of a [`SiteMap`], in the fleet's plane, with the vertices of the named places.
+///
+/// # How it is made
+/// The roadmap is made for a disc, which stands for a robot and its tolerance.
+///
+/// - **The lanes of a file** are cut evenly, into pieces of at least a diameter plus 0.1 m. Pieces can be longer where
+///   lanes cross or join. A place beside a lane becomes a dead end.
+/// - **Cells as large as a robot** each become a vertex, with lanes to their four neighbours.
+/// - **Smaller cells** give a lattice on open floor, and centre lines in passages.
+/// - **On an occupancy map** whose cells are at most half the disc's radius, the lattice is turned like the building. Each
+///   straight corridor gets a lane for each robot that fits side by side, up to four. A centre line between two lanes lets
+///   larger robots through. That line overlaps the lanes, and so does a named place in the corridor, so neither counts
+///   towards the number of robots that can make way for each other.
+///
+/// On a map of cells, the roadmap keeps the disc's radius from the sides of walls and from the edge of the map. Paths
+/// without traffic control are less strict, since they measure to the centres of wall cells. A slanted doorway may need
+/// one cell more than the robot's width. If a level would have too many vertices, its lattice is widened, to less than
+/// twice its step.
+///
+/// Each named place at which the disc fits is a vertex, and closed rooms without a named place are left out. On a MovingAI
+/// map, lanes lead through the named places, so that a robot can leave a station on one side while the next robot comes
+/// from another. Lifts, and the places of an occupancy map, are dead ends where there is space, although a robot may drive
+/// straight to such a place from any open side.
+///
+/// # The roadmap of a site
+/// If all levels are occupancy maps, a site enlarges the disc to include the robots' pose error, and a scenario uses the
+/// size of its smallest robot. If a parking place, charger or refuge of the settings has no space for the larger disc, the
+/// roadmap keeps the smaller disc.
+///
+/// Orchestrators compare only a plain roadmap for the smaller disc, whose lattice lies along the edges of the map and
+/// whose places are all dead ends. They can therefore work together even if their larger discs differ, and the fleet then
+/// plans with the roadmap of the leader.
 #[derive(Clone, Debug)]
 pub struct SiteRoadmap {
     pub(crate) map: SiteMap,

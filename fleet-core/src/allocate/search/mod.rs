@@ -29,6 +29,37 @@
 //! Memory: 400 bytes for each stop, and 8 bytes for each pair of places, or 16 if the way back has another length.
 //! Straight ways between more than 2,048 places need no memory for pairs.
 //!
+//! # The objective
+//! A plan costs a weighted sum, in a unit that you choose.
+//!
+//! | to keep small | set |
+//! |---|---|
+//! | travel, or seconds of service | `travel` or `work` of the [`Weights`] |
+//! | the end of the last route | `makespan` of the [`Weights`], and a little `travel` to break ties |
+//! | waiting, or lateness | `waiting` or `lateness` of a [`Task`] |
+//! | tasks left out | `prize` of a [`Task`]. For strict priorities, make each prize exceed the sum of all lower prizes |
+//! | reassigned tasks | `home` of a [`Task`] |
+//! | a robot's own metres, seconds or energy | `cost` of a [`Robot`] |
+//! | robots used | `fixed` of a [`Robot`], or call [`Search::run_fewer`] first |
+//!
+//! [`Model::reasons`] says why a task was left out.
+//!
+//! # Allocators
+//! Each of these is an [`Allocator`] for a [`Model`].
+//!
+//! | allocator | method | what is proven |
+//! |---|---|---|
+//! | [`Improve`] | Removes and reinserts stops until its budget ends | It is never worse than the given plan |
+//! | [`SequentialAuction`] | The lowest bid wins, task by task | For travel without limits, it costs at most twice the optimum |
+//! | [`BundleAuction`] | Robots bid for several tasks at once | |
+//! | [`PairwiseExchange`] | Pairs of neighbours replan their routes | It is never worse than the given plan |
+//! | [`NearestRobot`] | A baseline, in which the nearest task is next | |
+//! | [`OptimalAssignment`] | Gives each robot at most one more task | It finds the best such assignment |
+//! | [`Exact`] | Solves up to 14 stops, without `after`, `team` or charging | It finds the optimum |
+//!
+//! Use [`Search::with_lenience`] if the robots can hardly fit all tasks, and `best_of` to try several seeds at once. Threads
+//! need the feature `parallel`.
+//!
 //! # Long routes and large problems
 //! In a route of 80 stops or more, a round takes out strings at several places. Afterwards it exchanges up to five legs
 //! at a time for shorter ones, where the route has changed: 2-opt, Or-opt and longer moves. Each move keeps all rules

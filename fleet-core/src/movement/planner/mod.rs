@@ -56,6 +56,25 @@ const PER_ROBOT: usize = 200;
 /// In a step a robot drives along one lane, turns by a quarter, or waits. The planner has no clock: the same roadmap,
 /// settings and calls give the same moves.
 ///
+/// # Method
+/// 1. **Guidance.** A lane costs more where robots are expected to come the other way, so aisles tend to become one-way.
+/// 2. **Pushing.** Each robot plans up to five steps ahead, and the robot with the oldest goal chooses first. It may push
+///    another robot aside, which may push the next.
+/// 3. **Search.** The planner tries further pushes that lower the cost of all plans together.
+///    [`PlannerSettings::with_effort`] sets how many.
+/// 4. **Jams.** If a robot has come no nearer to its goal for 80 steps, the planner searches the joint moves of up to eight
+///    robots. If there is no solution, [`Move::lacks_room`] says so. If the search grows too large, the planner clears the
+///    robot's path by moving the other robots one at a time.
+///
+/// A robot with [`Aim::Idle`] stays until other robots push it aside, and a robot with [`Aim::Stand`] never moves.
+///
+/// # Limits
+/// - Only the default spacing, [`Spacing::Gaps`], keeps robots apart during a step. With `Following` or `Rings`, robots
+///   wider than 0.7 of a lane's length overlap in a right-angled corner. In sharper corners, smaller robots do too.
+/// - Guidance expects trips between any two vertices, and does not learn from the real goals.
+/// - On a large map, a robot may wait up to 16 steps while the planner computes the distances to its goal.
+///
+/// # Example
 /// ```
 /// use fleet_core::movement::{Aim, Heading, Mover, Planner, PlannerSettings, Roadmap};
 /// use fleet_core::travel::GridMap;
