@@ -9,7 +9,7 @@ from pathlib import Path
 
 from support import HERE
 
-PAGE = HERE.parents[2] / "docs/src/python-solver.md"
+PAGE = HERE.parents[2] / "docs/src/allocation.md"
 
 
 class Manual(unittest.TestCase):

@@ -208,7 +208,7 @@ class Allocators(unittest.TestCase):
             Path(folder, "many.toml").write_text(re.sub("arrivals.*", "", text))
             Simulation(Path(folder, "many.toml"), duration=15, loss=0).run(lambda view: sizes.append(len(view.open)))
         self.assertEqual(max(sizes), 4096)
-        self.assertIn("at most 4,096", (HERE.parents[2] / "docs/src/python-solver.md").read_text())
+        self.assertIn("at most 4,096", (HERE.parents[2] / "docs/src/allocation.md").read_text())
 
     def test_an_exception_ends_the_run_and_keeps_its_traceback(self) -> None:
         times = []
