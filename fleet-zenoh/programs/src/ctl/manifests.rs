@@ -54,7 +54,7 @@ pub(super) fn run(args: &Manifests, common: &Common, json: bool) -> Result<(), F
             "Wrote {} files. First issue certificates: sh {folder}/certificates.sh\n\
              Kubernetes: kubectl apply -k {folder}/kubernetes/overlays/tls && kubectl apply -k {folder}/certs\n\
              Compose, on each machine: docker compose -f {folder}/compose/MACHINE.tls.yaml up -d --no-recreate\n\
-             These commands restart no orchestrator and no robot: restart them one by one, as the manual's page \"Kubernetes and Compose\" says",
+             These commands restart no orchestrator and no robot: restart them one by one, as the manual's section \"Upgrade containers\" says",
             files.len()
         ),
     }
