@@ -129,6 +129,22 @@ fn every_link_between_pages_leads_somewhere() {
 }
 
 #[test]
+fn every_old_address_of_the_manual_leads_to_its_new_place() {
+    let book = read(&root().join("docs/book.toml"));
+    let (_, redirects) = book.split_once("[output.html.redirect]").unwrap();
+    let is_there = |address: &str| {
+        let address = address.trim_matches(['"', '/']).replace(".html", ".md");
+        let (file, heading) = address.split_once('#').unwrap_or((&address, ""));
+        let page = root().join("docs/src").join(file);
+        page.exists() && (heading.is_empty() || headings(&read(&page)).iter().any(|it| it == heading))
+    };
+    let redirects = redirects.lines().filter_map(|line| line.split_once(" = "));
+    let wrong = redirects.filter(|(old, new)| is_there(old) || !is_there(new));
+    let finding = |(old, new)| format!("docs/book.toml: {old} still exists, or {new} does not");
+    expect_none(wrong.map(finding).collect());
+}
+
+#[test]
 fn the_link_crates_are_still_needed() {
     let lock = read(&root().join("Cargo.lock"));
     let locked = |name: &str| {

@@ -266,6 +266,5 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 #[doc = include_str!("../../README.md")]
 #[doc = include_str!("../../docs/src/embedding.md")]
 #[doc = include_str!("../../docs/src/allocation.md")]
-#[doc = include_str!("../../docs/src/first-auction.md")]
-#[doc = include_str!("../../docs/src/library.md")]
+#[doc = include_str!("../../docs/src/auction.md")]
 struct Manual;
