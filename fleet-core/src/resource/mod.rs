@@ -27,6 +27,49 @@
 //!   A request that cannot be served yet keeps later requests from the slots that it needs, unless it waits for a
 //!   body that is stuck, or with a task for a charger.
 //!
+//! # How long a robot waits
+//! By R4, a robot waits at most a minute without faults, plus one use and handover by each other robot. There are five
+//! exceptions:
+//!
+//! - A robot that waits behind a stuck robot lets other robots pass. Its bound counts from when the stuck robot has
+//!   left.
+//! - A robot that needs a charger's place for a task also lets other robots pass.
+//! - A robot that already stands on a charger, after a task there, may charge first.
+//! - A robot goes to the end of a charger's queue in favour of a robot that cannot wait. Its bound then counts anew.
+//! - A robot may prefer to wait for a nearer charger. That adds at most the driving time that it saves.
+//!
+//! # After a fault
+//! When its lease on a resource ends, a robot stops working or charging, and gives its task back. If a robot cannot
+//! reach or use a charger, it tries again after 2 to 128 s, at another charger if possible. It stays away for longer
+//! from a charger at which its level did not rise.
+//!
+//! To keep B2, some robots hold resources even without a lease:
+//!
+//! - A robot that is halted, restarted, unsafe or empty, or that has no path, holds the resources that it stands in.
+//! - A robot without a valid pose holds all resources that it may have entered.
+//! - A lost robot holds all that it was granted, until it reports where it stands. So does a robot that drives without
+//!   traffic control and does not stop by itself.
+//!
+//! After a lost report, a witness may keep two slots of a resource for one robot, until it has asked the robot which
+//! slot it uses. A robot that has restarted inside the resource keeps both slots until it leaves.
+//!
+//! # When a resource changes
+//! A robot obeys an added or changed resource as soon as it has that version of the settings:
+//!
+//! - A robot whose path leads through the resource brakes, and asks for it. If it was very near, it may roll in.
+//! - A robot that stands in the resource holds it, and pauses its work until it has the lease. An idle robot leaves.
+//! - A robot that charges there, or drives there to charge, asks for a charger again.
+//! - A robot that is new, has restarted or was lost gets no task before it knows the resource.
+//! - A robot that does not confirm the change within a `lease` counts as lost until it does. The orchestrators log its
+//!   name.
+//!
+//! When a resource is removed, a robot whose path leads through it goes on without a lease. A robot that charges there,
+//! or drives there to charge, asks for another charger.
+//!
+//! No robot gets a site's first resource until a majority of the orchestrators knows that resource. An orchestrator
+//! that was down at that time may have to reach all other orchestrators before it grants leases. If you replace all
+//! orchestrators while the site has no resource, and then add a former resource again, its epochs start over.
+//!
 //! # Plans
 //! Witnesses forecast each turn from the queue, and from known or measured holds. A robot gets the charger with the least wait
 //! plus drive. A robot that waits with a begun task plans and bids with that delay, and the coordinator plans with it.
@@ -36,6 +79,40 @@
 //! While a charger is taken, the leader tells all robots when each charger will be free. A robot whose tasks would leave
 //! it below [`charge_below`](crate::Config::charge_below) adds the wait, the drive and the charging to its bid, and to
 //! the time at which it is free.
+//!
+//! # Charging
+//! A robot that charges takes only `critical` tasks, and only once it stands at the charger and has the charge for the
+//! task. Afterwards it charges again, unless it is nearly full, or has enough charge and finds no free charger.
+//!
+//! Under traffic control, a robot chooses again when its size, a closure or an immobile robot cuts its charger off. A robot
+//! that is still waiting for a charger also chooses again when a path opens. If it gets no floor towards its charger for
+//! two minutes, it tries another charger. If it can reach none, it waits for a path and holds no charger. It still takes
+//! tasks until it needs to charge.
+//!
+//! ## Top-ups
+//! The leader sends an idle robot to a free charger if the robot is more than 10 percentage points below `charge_to`, and
+//! is neither halted nor drained. The robot gives way to a robot that needs the charger, and to an idle robot that is 25
+//! points emptier. A robot that is halted on a charger keeps it. Chargers that are not resources get no top-ups, since the
+//! fleet does not know whether they are free.
+//!
+//! ## When chargers are scarce
+//! The leader asks whether each waiting robot would still have half of its reserve, and at least 6 %, if every robot ahead
+//! of it stayed as long as the present robot has. As long as all would, nobody is disturbed, because each change of robots
+//! leaves the charger unused for a moment.
+//!
+//! When a robot cannot wait, the robots whose batteries would last one and a half times as long make way for it. Such a
+//! robot goes to the end of the queue. If it is on the charger, it leaves, and then works or queues again, depending on
+//! its level. So that robots do not keep swapping places, a robot first charges for five minutes, or for 30 s if it has
+//! already gained 10 points.
+//!
+//! ## When a charge stops rising
+//! A robot whose charge has stopped at 50 % or more takes that level as its limit. For two hours it goes to no charger for
+//! more, unless a begun task needs that. Each charge that it needs anyway shows whether the limit still holds. Lowering
+//! the robot's `charge_to` ends the warning.
+//!
+//! Below 50 %, the robot blames the charger. Somebody may repair it, so the robot is willing to try it again after 5
+//! minutes, and then after 10, 20 and 40, or sooner if its battery would not last. The warning ends when the robot has
+//! charged there, or has not been back for two hours after such a pause.
 
 mod epoch_bound;
 mod forecast;
