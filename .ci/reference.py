@@ -135,7 +135,8 @@ def metrics() -> list[str]:
     for program, found in scraped.items():
         for name, text, kind, series in found:
             labels = [f"`{label}`" for label in re.findall(r'(\w+)="', series) if label not in ("fleet", "program")]
-            owners[f"| `{name}{'_total' if kind == 'counter' else ''}` | {kind} | {', '.join(labels)} | {cell(text)} |"].append(program)
+            suffix = "_total" if kind == "counter" else ""
+            owners[f"| `{name}{suffix}` | {kind} | {', '.join(labels)} | {cell(text)} |"].append(program)
     rows = [f"{row} {'all' if names == list(scraped) else ', '.join(names)} |" for row, names in sorted(owners.items())]
     return table("| metric | type | labels | meaning | programs |", rows)
 
