@@ -121,11 +121,15 @@ def scrape_site() -> dict[str, list[tuple[str, str, str, str]]]:
             program = running.enter_context(subprocess.Popen([*command, *links.get(name, ["--connect", link])], cwd=folder))
             running.callback(end, program)
         deadline = time.monotonic() + PATIENCE
+        before: dict[str, set[str]] = {}
         while time.monotonic() < deadline:
             found = {name: scrape(port) for name, port in ports.items()}
-            if all(found.values()) and all({metric[0] for metric in found[name]} >= LATE for name in ["orchestrator", "robot"]):
+            names = {name: {metric[0] for metric in served} for name, served in found.items()}
+            # The checks of the programs do not fail at the same moment, so wait until no further metric appears.
+            if names == before and all(names.values()) and all(names[name] >= LATE for name in ["orchestrator", "robot"]):
                 return found
-            time.sleep(0.5)
+            before = names
+            time.sleep(3)
     raise TimeoutError(f"a program has not started, or lacks one of {sorted(LATE)}")
 
 
