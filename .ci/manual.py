@@ -39,13 +39,12 @@ LONG_SENTENCE = 35  # words
 # The named files and `console` blocks of a page are one whole example, whose commands must print what the page shows.
 # A further example on the same page begins with this line.
 NEW_EXAMPLE = "<!-- new example -->"
-# tutorial.py follows the first of these pages. The second shows the check of a faulty body, which the reader does not have.
-NOT_FOLLOWED = ["tutorial.md", "body-protocol.md"]
+# tutorial.py follows this page.
+NOT_FOLLOWED = ["tutorial.md"]
 # Each page in these parts of the manual has a whole example, unless it is one of NO_CONSOLE.
 GUIDES = ("Connect a robot", "Set up a site", "Work with a site")
-# The tests fleet::embedded and fleet::ros2::manual run the examples of the first two. An upgrade needs two builds.
-# `.ci/release humanoids` runs the last.
-NO_CONSOLE = ["embedding.md", "ros2.md", "upgrade.md", "humanoids.md"]
+# The tests fleet::embedded and fleet::ros2::manual run the examples of these pages.
+NO_CONSOLE = ["embedding.md", "ros2.md"]
 PATIENCE = 60  # seconds until a command of a whole example must print what the page shows
 # What differs from run to run: keys and hashes, moments, dates, times of day, and measurements.
 VARIES = (
@@ -58,12 +57,12 @@ ELSEWHERE = {
     r"\bcargo (quick )?(test|fmt|bench|install)|\.md: bash |--features planted|pip wheel": "has a step in .ci/run or .ci/release",
     r"\.md: export": "sets a variable",
     r"\.md: cargo (build [^&]*|run -p .*)$": "builds for minutes what the tests build and run too",
-    r"^operations\.md: .*(orchestrator\.toml|robot-1\.toml|tasks\.csv)$": "is run as written by fleet::operator_errors",
+    r"^deploy\.md: .*(orchestrator\.toml|robot\.toml|tasks\.csv)$": "is run as written by fleet::operator_errors",
     r"^simulator\.md: simulate orchestrator\.toml --tasks tasks\.csv": "is run as written by examples/tests/simulate/site.rs",
     r"^embedding\.md: (?s:.*)--config fleet\.toml": "is run as written by the test fleet::embedded",
     r"(?s:.*)target/debug/examples/alone ": "is run by the test fleet::alone::examples, and by `.ci/release outside`",
     r"^ros2\.md: (orchestrator|robot) ": "is run as written by the test fleet::ros2::manual",
-    r"^humanoids\.md: python3 ": "needs the files of Unitree; `.ci/release humanoids` runs the example",
+    r"^python\.md: python3 \S*/g1/": "needs the files of Unitree; `.ci/release humanoids` runs the example",
     r"^ros2\.md: ros2 ": "needs ROS 2; the test fleet::ros2::manual stands in for it",
     r"\.md: pip install (\./fleet-|fleet_core_client)": "installs what the steps tutorial, native and wheel install",
 }
@@ -112,7 +111,7 @@ NO_FILES = ("fuzz/artifacts", "fuzz/corpus", "fleet-core/machine", "fleet-core/m
 
 def pages() -> list[Path]:
     """All pages that users read."""
-    own = [ROOT / name for name in ["README.md", "CHANGELOG.md", "CONTRIBUTING.md", "docs/ARCHITECTURE.md", "fuzz/README.md"]]
+    own = [*sorted(ROOT.glob("*.md")), ROOT / "docs/ARCHITECTURE.md", ROOT / "fuzz/README.md"]
     return [*own, *sorted(ROOT.glob("fleet-*/README.md")), *sorted(ROOT.glob("docs/src/*.md"))]
 
 
