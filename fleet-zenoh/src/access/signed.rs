@@ -98,7 +98,7 @@ mod tests {
 
     #[test]
     fn an_earlier_build_finds_no_submitter_in_a_list_and_this_one_does() {
-        let key = KeyPair::generate().unwrap();
+        let key = KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).unwrap();
         let body = |names: &[&str]| {
             let list = SignedAccess {
                 access: Access::new(

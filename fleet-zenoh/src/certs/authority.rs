@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use fleet_core::UtcTime;
 use fleet_core::journal::FileLock;
-use rcgen::KeyPair;
+use rcgen::{KeyPair, PKCS_ECDSA_P256_SHA256};
 
 use super::error::CertsError;
 use super::files::{self, failed, unfit};
@@ -90,7 +90,7 @@ impl Authority {
         if file.exists() {
             return Err(CertsError::Exists(file));
         }
-        let key = KeyPair::generate()?;
+        let key = new_key()?;
         let index = Index {
             fleet: fleet.to_string(),
             // By its moment each has a name of its own, so that certificates of two are not mixed up.
@@ -280,7 +280,7 @@ impl Authority {
             is_superseded: false,
             revoked: None,
         };
-        let key = KeyPair::generate()?;
+        let key = new_key()?;
         let certificate = sign::node(&issued, &self.index.fleet, &key, &self.issuer)?;
         fs::create_dir_all(into).map_err(failed("make", into))?;
         let before = self.index.clone();
@@ -335,4 +335,9 @@ fn lock(folder: &Path) -> Result<FileLock, CertsError> {
         TryLockError::WouldBlock => CertsError::Busy(folder.to_owned()),
         TryLockError::Error(source) => failed("lock", &path)(source),
     })
+}
+
+/// Tokens and access lists are verified as P-256 signatures, so the curve must not follow rcgen's default.
+fn new_key() -> Result<KeyPair, rcgen::Error> {
+    KeyPair::generate_for(&PKCS_ECDSA_P256_SHA256)
 }
