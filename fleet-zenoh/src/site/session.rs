@@ -5,7 +5,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use fleet_core::NodeId;
 use fleet_core::orders::Rights;
-use fleet_site::settings::{Mode, Settings, SettingsFile, span};
+use fleet_site::settings::{LinkTable, Mode, Settings, SettingsFile, span};
 use fleet_site::{Wrong, names};
 use zenoh::Session;
 
@@ -30,7 +30,7 @@ pub fn open(link: &ZenohSettings, stop: &AtomicBool) -> Result<Session, String> 
 pub fn of_robot(settings: &Settings, id: NodeId) -> Result<ZenohSettings, Wrong> {
     let tls = certificate(settings)?;
     check_holder(tls.as_ref(), Role::Robot, id)?;
-    zenoh(settings, &settings.link.connect, tls)
+    of_site(settings, &settings.link.connect, tls)
 }
 
 /// Returns what a witness with this certificate lets other nodes ask.
@@ -45,9 +45,22 @@ pub fn rights(settings: &Settings, tls: Option<&Tls>) -> Rights {
     settings.rights(orchestrators.filter_map(Identity::node))
 }
 
-/// Returns the settings of a session that connects to `connect`.
-pub fn zenoh(site: &Settings, connect: &[String], tls: Option<Tls>) -> Result<ZenohSettings, Wrong> {
-    let table = &site.link;
+/// Returns the settings of a session that connects to `connect`, and discovers other nodes if the site says so.
+pub fn of_site(site: &Settings, connect: &[String], tls: Option<Tls>) -> Result<ZenohSettings, Wrong> {
+    of_table(&site.link, discovery(site)?, connect, tls)
+}
+
+/// Returns the settings of a session that connects only to `connect`. Discovery needs the fleet's name: see [`of_site`].
+pub fn zenoh(table: &LinkTable, connect: &[String], tls: Option<Tls>) -> Result<ZenohSettings, Wrong> {
+    of_table(table, None, connect, tls)
+}
+
+fn of_table(
+    table: &LinkTable,
+    discovery: Option<Discovery>,
+    connect: &[String],
+    tls: Option<Tls>,
+) -> Result<ZenohSettings, Wrong> {
     let mut settings = ZenohSettings {
         mode: match table.mode {
             Some(Mode::Client) => crate::Mode::Client,
@@ -56,7 +69,7 @@ pub fn zenoh(site: &Settings, connect: &[String], tls: Option<Tls>) -> Result<Ze
         },
         listen: table.listen.clone(),
         connect: connect.to_vec(),
-        discovery: discovery(site)?,
+        discovery,
         ..ZenohSettings::default()
     };
     if let Some(retry) = table.retry {

@@ -3,7 +3,7 @@
 use fleet_core::NodeId;
 use fleet_site::settings::Mode;
 use fleet_zenoh::certs::Role;
-use fleet_zenoh::site::shared::session::{self, certificate, check_holder, holder, zenoh};
+use fleet_zenoh::site::shared::session::{self, certificate, check_holder, holder, of_site};
 use fleet_zenoh::{Tls, ZenohSettings};
 
 use super::Settings;
@@ -34,7 +34,7 @@ impl Settings {
             );
             return Err(Wrong::new("tls.folder", message));
         }
-        let mut settings = zenoh(self, &self.link.connect, tls)?;
+        let mut settings = of_site(self, &self.link.connect, tls)?;
         if let Some(discovery) = &mut settings.discovery {
             discovery.accepts = false;
         }
@@ -56,7 +56,7 @@ impl Settings {
         };
         let tls = certificate(self)?;
         check_holder(tls.as_ref(), Role::Orchestrator, id)?;
-        let mut settings = zenoh(self, connect, tls)?;
+        let mut settings = of_site(self, connect, tls)?;
         if self.link.mode.is_none()
             && self.config.strategy != fleet_core::Strategy::Centralized
             && settings.tls.is_none()
@@ -88,7 +88,7 @@ impl Settings {
             );
             return Err(Wrong::new("tls.folder", message));
         }
-        let mut settings = zenoh(self, &self.link.connect, tls)?;
+        let mut settings = of_site(self, &self.link.connect, tls)?;
         // A scheduler may share the settings file of an orchestrator, but not its port.
         settings.listen.clear();
         Ok(settings)
@@ -107,7 +107,7 @@ impl Settings {
         }
         let tls = certificate(self)?;
         check_holder(tls.as_ref(), Role::Orchestrator, id)?;
-        zenoh(self, &self.link.connect, tls)
+        of_site(self, &self.link.connect, tls)
     }
 
     /// Returns the Zenoh settings for a router.
@@ -130,7 +130,7 @@ impl Settings {
             let message = format!("has the certificate of {is}: fleetctl certs issue router NAME");
             return Err(Wrong::new("tls.folder", message));
         }
-        let mut settings = zenoh(self, &self.link.connect, tls)?;
+        let mut settings = of_site(self, &self.link.connect, tls)?;
         settings.mode = fleet_zenoh::Mode::Router;
         Ok(settings)
     }

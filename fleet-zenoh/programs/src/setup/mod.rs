@@ -134,7 +134,7 @@ impl Settings {
             reports.rate = reports.rate.min(bulk.get());
         }
         if settings.tls.is_none() {
-            session::zenoh(&settings, &[], None)?; // with certificates, when they are read
+            session::of_site(&settings, &[], None)?; // with certificates, when they are read
         }
         Ok(settings)
     }
