@@ -121,7 +121,7 @@ const LAYERS: &[(&str, &[&str])] = &[
     (
         "fleet-zenoh/programs/src",
         &[
-            "access answers choices folder http_client jitter keys mqtt names node out stop",
+            "access answers choices crypto folder http_client jitter keys mqtt names node out stop",
             "ask fleet_settings holds restore retired say site tasks",
             "links realtime rounds",
             "setup settings alerts api body feed health map metrics page placement requests ros2 update",
