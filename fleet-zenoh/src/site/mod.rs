@@ -83,7 +83,7 @@ pub mod shared {
         pub use crate::site::given_names::GivenNames;
         pub use crate::site::handshake::wrong_certificate;
         pub use crate::site::session::{
-            NAMES, certificate, check_holder, holder, of_robot, open, rights, take_fleet,
+            NAMES, certificate, check_holder, holder, of_robot, of_site, open, rights, take_fleet,
             warn_of_missing_address, zenoh,
         };
     }
