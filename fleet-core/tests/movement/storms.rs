@@ -194,6 +194,16 @@ fn a_robot_that_stands_at_the_edge_of_a_door_needs_its_lease_to_leave() {
 }
 
 #[test]
+fn a_robot_that_has_stopped_just_short_of_a_vertex_beside_a_bay_needs_its_lease_to_leave() {
+    let scale = Scale {
+        robots: 3,
+        tasks: 4,
+        ..SMALL
+    };
+    assert_eq!(FloorStorm::draw_in_hall(380, scale).run(&mut ()).violation, None);
+}
+
+#[test]
 fn the_same_seed_gives_the_same_run() {
     let run = |seed| {
         let mut fingerprint = Fingerprint::new();

@@ -209,6 +209,11 @@ impl Follower {
         Some(self.holding.as_ref()?.route.as_ref()?.tolerance())
     }
 
+    /// The robot has the zone of each resource that comes this near to its lines. `None` while it has no lines.
+    pub(crate) fn zone_margin(&self) -> Option<f64> {
+        Some(self.holding.as_ref()?.route.as_ref()?.zone_margin())
+    }
+
     /// Whether another robot stands on the goal, and cannot make way.
     pub(crate) fn is_goal_taken(&self) -> bool {
         self.target().is_some_and(|target| target.is_taken)

@@ -145,6 +145,11 @@ impl Route {
         self.tolerance.0
     }
 
+    /// The tolerance of the table, which leaves out this body's own error.
+    pub(super) fn zone_margin(&self) -> f64 {
+        self.tolerance.0 - metres(self.error)
+    }
+
     fn pass(&mut self, points: usize) {
         for passed in self.ahead.drain(..points) {
             (self.from, self.passed) = (passed.point, self.passed.wrapping_add(1));

@@ -24,7 +24,7 @@ impl ResourceHandler<'_> {
     /// Returns the part of `way` for which the robot holds the resources. Asks for those that it needs next, and lets go
     /// of those behind it.
     pub(crate) fn through_resources(&mut self, mut way: Way, is_still: bool, cx: &mut Context<'_>) -> Way {
-        let tolerance = self.follower.tolerance();
+        let tolerance = self.follower.tolerance().zip(self.follower.zone_margin());
         let (resources, requests) = (&cx.config.resources, &mut self.resources.requests);
         let robot = match self.robot.as_ref() {
             Some(robot) if !resources.is_empty() => robot,
@@ -65,11 +65,17 @@ impl ResourceHandler<'_> {
         // A robot that has stopped on a line does not ask again for what is behind it. The robot that is in there now may be
         // waiting for this one to move on. Within its tolerance of a resource, the body may still be inside.
         if let (Way::Drive(path), Some(here), Some(first)) = (&way, here.point(), needs.first_mut())
-            && let Some((&end, tolerance)) = path.points.first().zip(tolerance)
+            && let Some((&end, (tolerance, zone_margin))) = path.points.first().zip(tolerance)
             && !path.by_lift
         {
-            let ahead = within(resources, [nearest_on([path.from, end], here), end], tolerance);
+            let on_line = nearest_on([path.from, end], here);
+            let ahead = within(resources, [on_line, end], tolerance);
             first.retain(|name| held.contains(name) || ahead.contains(name) || around.contains(name));
+            // That is also true if the line itself only passes by. The robot must have the zone, though, or it could take
+            // the lease from the robot that has it.
+            let beside =
+                &within(resources, [here; 2], tolerance) & &within(resources, [on_line; 2], zone_margin);
+            first.extend(beside.iter().filter(|name| is_still || held.contains(name)));
         }
         let is_held = |names: &&Names<'_>| names.iter().all(|name| held.contains(name));
         let free = needs.iter().take_while(is_held).count();
