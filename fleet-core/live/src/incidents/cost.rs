@@ -12,6 +12,8 @@ pub(super) struct Costs<'a> {
     /// How many tasks each robot has.
     tasks: BTreeMap<&'a str, usize>,
     active: usize,
+    /// Whether most robots are silent. Each of them may have an incident of its own, which alone would look small.
+    are_most_silent: bool,
 }
 
 impl<'a> Costs<'a> {
@@ -20,7 +22,12 @@ impl<'a> Costs<'a> {
             .robots
             .iter()
             .map(|(name, .., tasks, _, _)| (name.as_str(), *tasks));
+        let silent = fleet
+            .robots
+            .iter()
+            .filter(|(_, _, _, silence, ..)| silence.is_some());
         Costs {
+            are_most_silent: 2 * silent.count() > fleet.robots.len(),
             tasks: tasks.collect(),
             active: fleet.active,
         }
@@ -46,7 +53,8 @@ impl<'a> Costs<'a> {
         // A single task is a small matter, also if the fleet has no other.
         let has_most_tasks = tasks > 1 && 2 * tasks > self.active;
         let has_most_robots = !self.tasks.is_empty() && 2 * robots.len() > self.tasks.len();
-        incident.critical = has_most_robots || has_most_tasks || total("no-majority") > 0;
+        let is_outage = self.are_most_silent && total("silent") > 0;
+        incident.critical = has_most_robots || has_most_tasks || is_outage || total("no-majority") > 0;
         (incident.held_robots, incident.held_tasks) = (robots.len(), tasks);
     }
 }

@@ -86,7 +86,7 @@ fn hand_over(task: &str, loads: &[&Stranded]) -> IncidentStep {
     let has_load = loads.iter().any(|load| load.task.as_deref() == Some(task));
     let why = match has_load {
         true => "",
-        false => " It is set to wait for a person when its robot is lost, even before it has begun.",
+        false => " It is set to wait for a person when its robot is lost, whether or not it has begun.",
     };
     let order = json!({ "tasks": [task] });
     let text = format!("Give {task} to another robot, or cancel it.{why}");

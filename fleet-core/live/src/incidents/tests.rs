@@ -355,6 +355,19 @@ fn an_incident_that_holds_up_most_of_the_work_comes_before_an_error() {
 }
 
 #[test]
+fn each_silent_robot_is_critical_once_most_robots_are_silent() {
+    let mut fleet = floor_with(&[("a", 9.0), ("b", 20.0)]);
+    let critical = |fleet: &Fleet| {
+        let incidents = all(fleet, &Acknowledgements::default());
+        Vec::from_iter(incidents.iter().map(|incident| incident.critical))
+    };
+    assert_eq!(critical(&fleet), [false]);
+    fleet.robots[1].3 = Some(60);
+    fleet.findings.as_mut().unwrap().troubles = vec![trouble("silent", &[("dead", "dead"), ("a", "a")])];
+    assert_eq!(critical(&fleet), [true, true]);
+}
+
+#[test]
 fn the_history_has_an_incident_from_its_first_look_unless_it_only_flickers() {
     let (incidents, mut log) = (
         all(&floor_with(&[]), &Acknowledgements::default()),
