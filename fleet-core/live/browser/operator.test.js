@@ -200,7 +200,9 @@ test("a robot that starts at another place is one incident, until its pose is co
 });
 
 test("the area that protects a person is closed on the robot's own level", async () => {
-  const upstairs = await startFleet("upstairs", "[traffic]\nradius = 0.3\ntolerance = 0.1\nrobots = 1", { porter: 'site = "store"' });
+  // The robot parks where it starts. From any other named place it would drive away while it is idle.
+  const settings = '[traffic]\nradius = 0.3\ntolerance = 0.1\nrobots = 1\nparking = ["store"]';
+  const upstairs = await startFleet("upstairs", settings, { porter: 'site = "store"' });
   const tab = await open(upstairs.url);
   await until("the robot holds floor", () => /grants have started.*porter/s.test(upstairs.ctl("traffic")));
   await upstairs.robots.porter.end("SIGKILL");
