@@ -76,7 +76,8 @@ pub(super) fn add_secured(fleet: &Fleet, troubles: &mut Vec<Trouble>) {
 
 /// Puts the `work` of a person between a halt and its end.
 ///
-/// Only the incident's own halt counts. Whoever has given another halt does not know of this person, and may end it.
+/// Only the incident's own halt counts. The author of any other halt does not know that a person is on the floor, and
+/// may end that halt.
 pub(super) fn protect(visit: Visit<'_>, mut work: Vec<IncidentStep>, fleet: &Fleet) -> Vec<IncidentStep> {
     let (robot, why) = match visit {
         Visit::Robot(robot) => (Some(robot), [AT_ROBOT.0, robot, AT_ROBOT.1].concat()),
@@ -159,8 +160,7 @@ fn secure(
 /// The step that lasts until each robot has confirmed these `halts`. A silent robot cannot, and stops when its lease ends.
 fn await_standstill(halts: &[&HaltRecord], fleet: &Fleet) -> Option<IncidentStep> {
     let may_move = |(name, _, _, silence, .., state): &&RobotRow| {
-        let has_lease = fleet.findings.iter().any(|found| found.may_move.contains(name));
-        let is_unconfirmed = has_lease || (silence.is_none() && state == "halting");
+        let is_unconfirmed = is_silent_with_lease(name, fleet) || (silence.is_none() && state == "halting");
         is_unconfirmed && halts.iter().any(|halt| halt.covers(name))
     };
     let robots = fleet.robots.iter().filter(may_move).take(NAMED);
@@ -174,6 +174,11 @@ fn await_standstill(halts: &[&HaltRecord], fleet: &Fleet) -> Option<IncidentStep
     );
     step.waits = true;
     (!robots.is_empty()).then_some(step)
+}
+
+/// Returns whether `robot` is silent while its lease still runs, so that it may still move.
+pub(super) fn is_silent_with_lease(robot: &str, fleet: &Fleet) -> bool {
+    fleet.findings.iter().any(|found| found.may_move.contains(robot))
 }
 
 /// A leader that has restarted knows a dead robot only by its load or by its reserved area.

@@ -31,7 +31,7 @@ fn of_robot(robot: &str, group: &Group<'_>, fleet: &Fleet) -> Vec<IncidentStep> 
     }
     let has = |id: &str| group.subjects(id).iter().any(|subject| subject.name == robot);
     let is_silent = has("silent") || !fleet.conditions.contains_key(robot);
-    let may_move = fleet.findings.iter().any(|found| found.may_move.contains(robot));
+    let may_move = safety::is_silent_with_lease(robot, fleet);
     let loads = Vec::from_iter(fleet.stranded.iter().filter(|load| load.robot == robot));
     // What needs nobody on the floor comes first.
     let mut remote = Vec::new();

@@ -242,7 +242,7 @@ fn halt_of(robots: &[&str], why: &str) -> HaltRecord {
 fn only_the_halt_of_its_own_incident_protects_a_person() {
     let mut fleet = floor_with(&[]);
     fleet.floor = None;
-    // Whoever gave one of these halts may end it at any time.
+    // Another operator may end each of these halts at any time.
     for why in [
         "fire drill",
         "a person works at dead",
