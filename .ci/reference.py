@@ -112,11 +112,11 @@ def scrape(port: int) -> list[tuple[str, str, str, str]]:
 def scrape_site() -> dict[str, list[tuple[str, str, str, str]]]:
     """Runs a small site, and returns the metrics of each program once they are complete."""
     link = f"tcp/127.0.0.1:{free_port()}"
+    links = {"orchestrator": ["--listen", link], "router": ["--listen", f"tcp/127.0.0.1:{free_port()}"]}
     ports = {name: free_port() for name in ["orchestrator", "robot", "router", "scheduler"]}
     with tempfile.TemporaryDirectory() as folder, ExitStack() as running:
         Path(folder, "site.toml").write_text(SITE, encoding="utf-8")
         for name, port in ports.items():
-            links = {"orchestrator": ["--listen", link], "router": ["--listen", f"tcp/127.0.0.1:{free_port()}"]}
             command = [str(TARGET / "debug" / name), "--config", "site.toml", "--metrics", str(port), "--log-level", "error"]
             program = running.enter_context(subprocess.Popen([*command, *links.get(name, ["--connect", link])], cwd=folder))
             running.callback(end, program)

@@ -116,8 +116,7 @@ fn every_link_between_pages_leads_somewhere() {
                 "" => path.clone(),
                 file => path.with_file_name(file),
             };
-            let is_there = page.exists() && (heading.is_empty() || headings(&read(&page)).contains(&heading));
-            if !is_there {
+            if !leads_somewhere(&page, &heading) {
                 findings.push(format!(
                     "{}: leads to `{file}#{heading}`, which is not there",
                     path.display()
@@ -135,8 +134,7 @@ fn every_old_address_of_the_manual_leads_to_its_new_place() {
     let is_there = |address: &str| {
         let address = address.trim_matches(['"', '/']).replace(".html", ".md");
         let (file, heading) = address.split_once('#').unwrap_or((&address, ""));
-        let page = root().join("docs/src").join(file);
-        page.exists() && (heading.is_empty() || headings(&read(&page)).iter().any(|it| it == heading))
+        leads_somewhere(&root().join("docs/src").join(file), heading)
     };
     let redirects = redirects.lines().filter_map(|line| line.split_once(" = "));
     let wrong = redirects.filter(|(old, new)| is_there(old) || !is_there(new));
@@ -290,6 +288,11 @@ fn links(page: &str) -> Vec<(String, String)> {
     split
         .map(|(file, heading)| (file.to_owned(), heading.to_owned()))
         .collect()
+}
+
+/// Whether `page` exists and has `heading`. An empty heading stands for the top of the page.
+fn leads_somewhere(page: &Path, heading: &str) -> bool {
+    page.exists() && (heading.is_empty() || headings(&read(page)).iter().any(|it| it == heading))
 }
 
 /// The names under which browsers find the headings of a page.
