@@ -1,6 +1,6 @@
 //! One load: a row that comes with the program, or a scenario file.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use fleet_simulator::readers;
 use fleet_simulator::scenario::{Deployment, Network, Reveal, Scenario, TimedTask};
@@ -48,25 +48,43 @@ impl Load {
             Load::Row(row) => return Ok(draw::scenario(row, seed)),
             Load::File(path) => path,
         };
-        let options = readers::Options {
-            seed: Some(seed),
-            ..readers::Options::default()
-        };
-        let read = readers::open_site(path, &options);
-        let (scenario, site) = read.map_err(|error| error.to_string())?;
-        let unknown = site.map(|_| "a map that is no MovingAI grid");
-        if let Some(what) = unknown.or_else(|| beyond_baselines(&scenario)) {
-            let path = path.display();
-            return Err(format!("{path}: the baselines cannot run a scenario with {what}"));
-        }
         Ok(Scenario {
             deployment: Deployment::default(),
             network: Network::default(),
             partitions: Vec::new(),
             breakdowns: Vec::new(),
-            ..scenario
+            ..read(path, seed)?
         })
     }
+
+    /// Fails if the baselines cannot run this load, and says so if its file has faults that the runs leave out.
+    pub(super) fn check(&self, seed: u64) -> Result<(), String> {
+        let Load::File(path) = self else { return Ok(()) };
+        let scenario = read(path, seed)?;
+        let has_failures = !scenario.partitions.is_empty() || !scenario.breakdowns.is_empty();
+        if has_failures || scenario.network != Network::default() {
+            eprintln!(
+                "note: {}: these runs leave out its network, partitions and breakdowns, because the dispatchers send no messages. \
+                 To compare strategies under faults, use `simulate --strategy`",
+                path.display()
+            );
+        }
+        Ok(())
+    }
+}
+
+fn read(path: &Path, seed: u64) -> Result<Scenario, String> {
+    let options = readers::Options {
+        seed: Some(seed),
+        ..readers::Options::default()
+    };
+    let (scenario, site) = readers::open_site(path, &options).map_err(|error| error.to_string())?;
+    let unknown = site.map(|_| "a map that is no MovingAI grid");
+    if let Some(what) = unknown.or_else(|| beyond_baselines(&scenario)) {
+        let path = path.display();
+        return Err(format!("{path}: the baselines cannot run a scenario with {what}"));
+    }
+    Ok(scenario)
 }
 
 fn beyond_baselines(scenario: &Scenario) -> Option<&'static str> {

@@ -26,8 +26,7 @@ pub(super) struct Study {
 impl Study {
     /// Reads the files, so that a mistake in one shows before any run.
     pub(super) fn check(&self) -> Result<(), String> {
-        let mut files = self.loads.iter().filter(|load| matches!(load, Load::File(_)));
-        files.try_for_each(|load| load.scenario(self.seeds[0]).map(drop))
+        self.loads.iter().try_for_each(|load| load.check(self.seeds[0]))
     }
 
     pub(super) fn setup(

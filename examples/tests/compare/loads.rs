@@ -149,6 +149,28 @@ fn check_fails_only_if_a_centralized_strategy_is_worse() {
 }
 
 #[test]
+fn the_faults_of_a_file_are_not_left_out_in_silence() {
+    let folder = folder("loads-faults");
+    let calm = "open_floor = { width = 9.0, height = 9.0 }\n[[robots]]\n[[tasks]]\ncount = 2\n";
+    for (faults, notes) in [
+        ("", 0),
+        ("[network]\nloss = 0.1", 1),
+        (
+            "[[partition]]\nfrom = 1.0\nuntil = 2.0\nrobots = [\"robot-1\"]",
+            1,
+        ),
+        ("[[breakdown]]\nrobot = \"robot-1\"\nat = 1.0", 1),
+    ] {
+        fs::write(folder.join("case.toml"), format!("{calm}{faults}")).expect("the folder is there");
+        let arguments = "--loads case.toml --seeds 2 --objectives minisum --strategies plan-based";
+        let ended = run("compare", &folder, &words(arguments));
+        assert_eq!(ended.code, Some(0), "{faults}: {}", ended.err);
+        let said = ended.err.matches("use `simulate --strategy`").count();
+        assert_eq!(said, notes, "{faults}: {}", ended.err);
+    }
+}
+
+#[test]
 fn a_sweep_has_a_row_for_each_size_and_a_plot() {
     let folder = folder("sweep");
     let arguments =
