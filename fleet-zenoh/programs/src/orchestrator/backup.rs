@@ -215,7 +215,8 @@ fn open_tasks(settings: &Settings, id: NodeId, folder: &Path) -> Result<usize, S
         .map_err(|error| format!("data: {error}"))?;
     if !node.is_ready() {
         return Err(format!(
-            "data: {name} has not got its memory from the other orchestrators yet: take one that `fleetctl status` shows as ready"
+            "data: the journal of {name} may still lack tasks, because {name} began with an empty data folder a short while ago, or \
+             waits for the other orchestrators. Take a new backup in a few seconds, or from another orchestrator"
         ));
     }
     Ok(node
