@@ -12,16 +12,27 @@ use crate::{Wrong, names};
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ResourceTable<S = Spot, A: Default = Abilities> {
+    /// The resource's name, in lower case. This key must be given.
     name: String,
+    /// Whether the resource is a `bay`, `door`, `lift`, `zone`, `dock` or `charger`. This key must be given.
     kind: Kind,
+    /// How many robots may use it at a time, up to 64. The default is 1.
     capacity: Option<u32>,
+    /// The level of `regions` and `stops`. The default is the first level.
     level: Option<String>,
+    /// The floor that it covers, as a list of `[left, bottom, right, top]`. Widen each region by the robot's radius.
+    /// The default is `[]`.
     #[serde(default)]
     regions: Vec<[f64; 4]>,
+    /// Its stops, each a named place or a point such as `{ x = 1, y = 2 }`. A charger has one. The default is `[]`.
     #[serde(default = "Vec::new")]
     stops: Vec<S>,
+    /// The abilities that let a robot use it. A robot needs just one of them, or to be named in `robots`. By default,
+    /// all robots may use it, unless `robots` names some.
     #[serde(default)]
     abilities: A,
+    /// The robots that may use it, whatever their abilities. By default, all robots may use it, unless `abilities`
+    /// names some.
     #[serde(default)]
     robots: Vec<String>,
 }

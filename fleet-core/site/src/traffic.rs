@@ -19,28 +19,36 @@ const NAMED: usize = 5;
 #[serde(deny_unknown_fields, default)]
 #[non_exhaustive]
 pub struct TrafficTable {
-    /// The radius of the disc around the usual robot and its load. A robot can state another. By default it is that of the map.
+    /// The radius of the disc around any robot that does not state its own, including its load. By default, this is the
+    /// map's radius, or 0.22.
     pub radius: Option<f64>,
-    /// How far a robot may be from its line.
+    /// How far a robot may be from its line. The default is 0.25.
     pub tolerance: Option<f64>,
-    /// The first grants wait until this many robots have reported. Without it they wait for a person.
+    /// At a new site, traffic starts when this many robots have reported. Count every robot on the floor. By default,
+    /// traffic waits for `fleetctl traffic start`.
     pub robots: Option<usize>,
-    /// How much of its way a robot is granted ahead.
+    /// How many metres of its path are reserved ahead of a robot. A body that stops after each drive gets up to 64
+    /// straight lanes, if no other robot needs them. The default is 3.
     pub ahead: Option<f64>,
-    /// How far a stop may be from the vertex that serves it, where a robot cannot drive to the stop itself.
+    /// How far a stop may be from the vertex that serves it, where a robot cannot drive to the stop itself. The default
+    /// is 0.5.
     pub reach: Option<f64>,
-    /// The named places to which idle robots go. If there are none, those that [the map marks](SiteMap::parking). All
-    /// other [stations](SiteMap::stations) of the map are left free.
+    /// The named places to which idle robots go. If the list is empty, robots use the map's parking places. The default
+    /// is `[]`.
+    ///
+    /// [`SiteMap::parking`] lists those places. All other [stations](SiteMap::stations) of the map are left free.
     pub parking: Vec<String>,
-    /// Whether robots stop only at the nodes of a LIF layout or an openTCS plant model, as VDA 5050 vehicles must. By default
-    /// they do if the settings have the table `[vda5050]`.
+    /// Whether robots stop only at the nodes of LIF and openTCS maps, as VDA 5050 vehicles must. Otherwise long edges
+    /// are cut into lanes. By default, this is `true` if the settings have `[vda5050]`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub whole_edges: Option<bool>,
-    /// On an occupancy map, the radius of the robots that the roadmap is made for, if that is more than `radius`. By default it
-    /// is that of the table `[robot]`, unless the settings are those of one robot.
+    /// On an occupancy map, the radius that *the roadmap is made for* (see `docs/src/maps.md#how-the-roadmap-is-made`),
+    /// if that is more than `traffic.radius`. It does not change any robot's reserved area. By default, this is
+    /// `robot.radius` in a program without a `robot.id`, and otherwise `traffic.radius`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub roadmap_radius: Option<f64>,
-    /// The pose error of those robots. By default it is that of the table `[robot]`.
+    /// The pose error that the roadmap is made for. By default, this is `robot.pose_error` in a program without a
+    /// `robot.id`, or else 0.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub roadmap_pose_error: Option<f64>,
 }

@@ -109,41 +109,53 @@ impl fmt::Display for Version {
 #[serde(deny_unknown_fields, default)]
 #[non_exhaustive]
 pub struct Dialect {
-    /// The version in which messages are written. All versions are read.
+    /// The version in which messages are written, which is `"2.0"`, `"2.1"` or `"3.0"`. All versions are read. The
+    /// default is `"2.0"`.
     pub version: Version,
-    /// The levels of the topics before the manufacturer. By default [those of the version](Version::prefix).
+    /// The start of the topics, before the manufacturer. By default, this is `uagv/v2`, and in 3.0 `vda5050/v3`.
+    ///
+    /// [`Version::prefix`] returns these defaults.
     pub prefix: Option<String>,
-    /// Whether messages also have the keys `instantActions`, `actionName` and `allowedDeviationXy`. By default only those of 2.0 do.
+    /// Whether messages also have the fields `instantActions`, `actionName` and `allowedDeviationXy`. By default, this
+    /// is `true` only in 2.0.
     pub aliases: Option<bool>,
-    /// Whether the vehicle obeys `startPause`. Without it, a halt cancels the order.
+    /// Whether the vehicle obeys `startPause`. With `false`, a halt cancels the VDA order, even during work. The
+    /// default is `true`.
     pub pause: bool,
-    /// Whether the base of an order may grow by updates. Otherwise each base is an order, and the vehicle stops at its end.
+    /// Whether the base of a VDA order may grow by updates. With `false`, each base is a new VDA order, and the vehicle
+    /// stops at its end. The gateway falls back to this if the vehicle refuses an update. The default is `true`.
     pub updates: bool,
-    /// Whether an update may begin at a node that has actions. Otherwise a new order follows there. By default it may from 2.1 on,
-    /// because vehicles of 2.0 may run these actions again.
+    /// Whether an update may begin at a node with actions, which vehicles of 2.0 may then run again. With `false`, a
+    /// new VDA order follows there, so the vehicle cannot repeat them. By default, this is `true` from 2.1 on.
     pub stitch_actions: Option<bool>,
-    /// Whether the values of all parameters of actions are written as texts.
+    /// Whether all parameters of actions are written as texts. The default is `false`.
     pub text_parameters: bool,
-    /// Whether the `loads` of the vehicle are compared with what its robot has picked up.
+    /// Whether the loads that the vehicle reports are compared with what its robot has picked up. With `false`, they
+    /// are ignored. The default is `true`.
     pub loads: bool,
-    /// The [required keys](Self::REQUIRED) that the vehicle leaves out of a state while they have their harmless value.
+    /// The *required keys* (see `docs/src/robot-interfaces.md#vda-5050-states`) that the vehicle's states may lack
+    /// while they have their harmless value. The default is `[]`.
+    ///
+    /// [`Self::REQUIRED`] lists these keys.
     pub omits: Vec<String>,
-    /// Whether edges have the curves of the layout.
+    /// Whether edges have the curves of the layout. Set it to `false` if the vehicle knows the curves itself. The
+    /// default is `true`.
     pub trajectories: bool,
-    /// The time without a state after which the vehicle gets a `stateRequest`. With 0 it gets none.
+    /// The time without a state until the vehicle gets a `stateRequest`. With 0, it never gets one. The default is 1.
     pub poll: f64,
-    /// The time without a state after which the vehicle counts as silent.
+    /// The time without a state until the vehicle counts as silent. The default is 5.
     pub silence: f64,
-    /// The least time between two orders. The factsheet can only raise it.
+    /// The shortest time between two VDA orders. The factsheet can only raise it. The default is 0.
     pub order_interval: f64,
-    /// The `allowedDeviationXY` of nodes.
+    /// The `allowedDeviationXY` of nodes. Keep it below `traffic.tolerance`. The default is 0.1.
     pub deviation: f64,
-    /// Without traffic control, the base grows when it ends within this time of driving. The factsheet can only raise it.
+    /// Without traffic control, the base covers at least this many seconds of driving. The factsheet can only raise it.
+    /// The default is 3.
     pub ahead: f64,
-    /// The `vehicleTypeId` in the LIF layout, or the routing group of openTCS. By default the vehicle takes all edges, with the
-    /// rules of their first type.
+    /// The `vehicleTypeId` in a LIF layout, or the routing group of openTCS. By default, the vehicle takes all edges,
+    /// with the rules of their first type.
     pub layout_type: Option<String>,
-    /// How the vehicle calls the actions of tasks, by their names in the fleet.
+    /// The `type` and `parameters` that the vehicle wants for each action, by the action's name in the fleet.
     pub actions: BTreeMap<String, ActionSettings>,
 }
 

@@ -27,49 +27,71 @@ use crate::traffic::TrafficTable;
 #[serde(deny_unknown_fields, default)]
 #[non_exhaustive]
 pub struct SettingsFile {
-    /// The fleet's name.
+    /// The fleet's *name* (see `docs/src/interfaces.md#names`), which separates it from other fleets. With
+    /// certificates, the default changes to the fleet that they name. The default is `fleet`.
     pub fleet: Option<String>,
-    /// The number of robots in the fleet.
+    /// How many robots `status` should expect. Retired robots are subtracted. The default is unknown.
     pub size: Option<usize>,
-    /// Who decides which robot does what.
+    /// Who decides which robot does what. The *strategies* (see `docs/src/strategies.md`) are `centralized`,
+    /// `distributed` and `hybrid`. The default is `centralized`.
     pub strategy: Option<Strategy>,
-    /// How awards are chosen.
+    /// How the leader awards tasks, which applies only to `centralized`. With `auction-based`, the lowest bid goes
+    /// first. With `auction-regret`, the task that would lose most without its best bidder goes first. With
+    /// `plan-based`, there are *no bids* (see `docs/src/auction.md#by-plan-instead-of-bids`). The default is
+    /// `auction-based`.
     pub algorithm: Option<Algorithm>,
-    /// Which task goes first.
+    /// Which task goes first. `urgency-based` orders tasks by priority, and counts a task one class higher for each ten
+    /// minutes that it has waited. `fixed-classes` orders them by priority alone, `earliest-due` by `due`, and `slack`
+    /// by `due` minus the service time. The default is `urgency-based`.
     pub priority: Option<Scheme>,
-    /// The orchestrators, by name or UUID, in the order in which they lead: one, three or five.
+    /// The names or UUIDs of one, three or five orchestrators. If they reach the robots equally well, the first *leads*
+    /// (see `docs/src/concepts.md#leading-and-forgetting`). The default is `["orchestrator-1"]`.
     pub orchestrators: Vec<String>,
-    /// The name of this orchestrator: one of `orchestrators`.
+    /// This program's own name in `orchestrators`.
     pub orchestrator: Option<String>,
-    /// Whether this orchestrator only follows the fleet, and has no vote. Then it may have any other name.
+    /// Whether this orchestrator only follows the fleet, and *does not vote* (see
+    /// `docs/src/alone.md#watch-it-from-a-laptop`). Its name must then not be in `orchestrators`. The default is
+    /// `false`.
     pub observer: bool,
-    /// In place of `orchestrators`, for a fleet without servers: the robots that are its first witnesses.
+    /// The robots that are the first witnesses of a *fleet without a server* (see `docs/src/alone.md`). Give them in
+    /// place of `orchestrators`.
     pub witnesses: Vec<String>,
     /// How a fleet without servers replaces its witnesses.
     pub succession: SuccessionTable,
-    /// With certificates: what robots may ask of their fleet.
+    /// With certificates, the *commands that robots may give* (see `docs/src/security.md#commands-from-robots`). You
+    /// can list `submit`, `cancel`, `halt`, `resume` and `list`. The default is `[]`.
     pub robots_may: Vec<Right>,
     /// What a robot does while it hears no majority of the witnesses.
     pub cut_off: CutOff,
-    /// The folder for journals, the audit and waiting reports.
+    /// The folder for journals, the audit and waiting uploads. The default is `fleet-data`.
     pub data: Option<PathBuf>,
-    /// The keys that encrypt the journals, spools and event logs in the data folder.
+    /// The file with the keys for *encryption at rest* (see `docs/src/security.md#encryption-at-rest`). `FLEET_KEY` can
+    /// hold them instead.
+    ///
+    /// These keys encrypt the journals, spools and event logs in the data folder.
     pub key_file: Option<PathBuf>,
     events: Option<IgnoredAny>,
-    /// The site's time zone, as `Europe/Berlin`; by default that of the machine.
+    /// The time zone, such as `Europe/Berlin`, for times that have no offset. Rounds need this key. The default is the
+    /// system's.
     pub zone: Option<String>,
-    /// The file of the site's map.
+    /// The site's *map file* (see `docs/src/maps.md`). Programs look for it first beside the settings file. By default,
+    /// robots drive in straight lines.
     pub map: Option<PathBuf>,
     placement: Option<IgnoredAny>,
-    /// The `on_loss` of tasks that have a load and name none.
+    /// The `on_loss` of exclusive tasks that have a *load* (see `docs/src/live.md#recover-a-stranded-load`) and name no
+    /// `on_loss` themselves. The default is `retry`.
     pub on_loss_with_load: Option<fleet_core::OnLoss>,
-    /// Where robots can charge.
+    /// Where robots charge, as `[[x, y], ...]`. A site without chargers uses *those of the map* (see
+    /// `docs/src/maps.md#parking-places-and-chargers`). The default is `[]`.
     pub chargers: Vec<[f64; 2]>,
-    /// The level of the battery below which an idle robot goes to charge. Default: 0.25.
+    /// The level of the battery, from 0 to 1, below which an idle robot *goes to charge* (see
+    /// `docs/src/traffic.md#charging`). The default is 0.25.
     pub charge_below: Option<f64>,
-    /// The level to which robots charge. Default: 0.9.
+    /// The level to which robots charge, which must be at least `charge_below`. The *settings of the fleet* (see
+    /// `docs/src/settings.md#settings-of-the-fleet`) can give a robot its own levels. The default is 0.9.
     pub charge_to: Option<f64>,
-    /// Where robots retreat to that were cut off and lost their task.
+    /// Where robots wait after they were cut off at a task with `alone = "retreat"`. Without a refuge, they stay where
+    /// they are. The default is `[]`.
     pub refuges: Vec<[f64; 2]>,
     /// How this program connects to the others.
     pub link: LinkTable,
@@ -83,12 +105,14 @@ pub struct SettingsFile {
     pub lists: ListsTable,
     /// Timings other than the defaults.
     pub timing: Timing,
-    /// The most tasks that a witness keeps, ended ones included. Default: a million.
+    /// The most tasks that an orchestrator keeps, *including ended tasks* (see
+    /// `docs/src/settings.md#storage-limits-of-a-site`). The default is 1,000,000.
     pub max_tasks: Option<usize>,
     /// The robot that this program runs.
     pub robot: RobotTable,
     health: Option<IgnoredAny>,
-    /// Where metrics and probes are served, as `ADDRESS:PORT`.
+    /// The `ADDRESS:PORT` at which the program serves *metrics and probes* (see `docs/src/interfaces.md#metrics`). A
+    /// bare port means loopback.
     pub metrics: Option<String>,
     ros2: Option<IgnoredAny>,
     update: Option<IgnoredAny>,
@@ -106,32 +130,43 @@ pub struct SettingsFile {
 #[serde(deny_unknown_fields, default)]
 #[non_exhaustive]
 pub struct LinkTable {
-    /// The program's part in Zenoh's network. By default it is a peer, but an orchestrator is a router if its
-    /// robots choose for themselves.
+    /// The program's role in Zenoh's network. A `peer` talks to all linked programs, and a `client` to one at a time. A
+    /// `router` also forwards. Under `distributed` and `hybrid`, the default of orchestrators without certificates
+    /// changes to `router`. The default is `peer`.
     pub mode: Option<Mode>,
-    /// Where others can connect.
+    /// Where others connect. Write `tcp/ADDRESS:PORT`, or with certificates `tls/ADDRESS:PORT`. In both cases you can
+    /// also use *QUIC* (see `fleet-zenoh/README.md#links-over-quic`), as `quic/ADDRESS:PORT`. The default is `[]`.
     pub listen: Vec<String>,
-    /// Whom to connect to: the orchestrators, in the order of `orchestrators`, or routers.
+    /// The addresses of the orchestrators or routers to connect to. On an orchestrator, list all orchestrators in the
+    /// order of `orchestrators`. A program skips its own address. The default is `[]`.
     pub connect: Vec<String>,
-    /// Seconds between two attempts to connect.
+    /// The seconds between two attempts to connect. The default is 0.25.
     pub retry: Option<f64>,
-    /// Silence of this program after which the other end gives up the link.
+    /// How many seconds this program may be silent until the **other end** drops the link. If round trips take more
+    /// than 0.5 s, set 3 or more at both ends. The default is 1.
     pub lease: Option<f64>,
-    /// Whether the program finds the others of its fleet on the local network, and keeps QUIC links with them.
+    /// Whether the program *finds the other programs* (see `docs/src/alone.md#let-robots-find-each-other`) by
+    /// multicast, and keeps QUIC links with them. The default is `false`.
     pub discover: bool,
-    /// Hosts through which the program finds the others where multicast is blocked.
+    /// The hosts that the program asks to find the other programs, which helps where multicast is blocked. Give each as
+    /// `HOST` or `HOST:PORT`. The default is `[]`.
     pub seeds: Vec<String>,
-    /// The UDP port on which the programs of this fleet find each other.
+    /// The UDP port for multicast and seeds. A program also takes the next port, so the ports of two fleets on one
+    /// machine must be equal or differ by two. The default is 7440.
     pub discovery_port: Option<u16>,
-    /// Whether Zenoh's own scouting looks for peers on the local network. Prefer `discover`.
+    /// Whether Zenoh's own scouting looks for peers, and links them over TCP. Prefer `link.discover`, because scouting
+    /// misses an interface that comes late or changes its address. The default is `false`.
     pub multicast: bool,
-    /// Whether programs tell each other the addresses of further programs. Prefer `seeds`.
+    /// Whether programs pass on the addresses of further programs. Prefer `link.seeds`, because links made by gossip
+    /// are not restored after a break. Certificates must *name addresses* (see
+    /// `docs/src/security.md#set-up-certificates`). The default is `false`.
     pub gossip: bool,
-    /// The size of the system's send buffer for each link, in bytes.
+    /// The size of each socket's send buffer, in bytes. Lower it on *slow links* (see
+    /// `fleet-zenoh/README.md#slow-links`). The default is the system's.
     pub send_buffer: Option<u32>,
-    /// The size of the system's receive buffer for each link, in bytes.
+    /// The size of each socket's receive buffer, in bytes. Lower it on slow links too. The default is the system's.
     pub receive_buffer: Option<u32>,
-    /// Bytes that are sent together.
+    /// How many bytes are sent together. The default is 65,535.
     pub batch: Option<u16>,
     /// The worst expected link. All timings follow from it, except those that `[timing]` sets.
     pub assumed: Option<Assumed>,
@@ -154,7 +189,9 @@ impl LinkTable {
 #[serde(deny_unknown_fields)]
 #[non_exhaustive]
 pub struct TlsTable {
-    /// The folder that `fleetctl certs issue` has filled, with `node.pem`, `node.key`, `authority.pem` and `access.json`.
+    /// The folder of this program's *certificate* (see `docs/src/security.md`). By default, links use unencrypted TCP.
+    ///
+    /// `fleetctl certs issue` fills it with `node.pem`, `node.key`, `authority.pem` and `access.json`.
     pub folder: PathBuf,
 }
 

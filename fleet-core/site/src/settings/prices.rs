@@ -12,9 +12,11 @@ use crate::Wrong;
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct PricesTable {
+    /// A factor for the driving times that follow from `speed`. The default is 1.
     slowness: Option<f64>,
-    /// For each task.
+    /// The points that the robot adds for each task. The default is 0.
     cost: f64,
+    /// The seconds that the robot adds for each task. The default is 0.
     time: f64,
     /// For each stop with an action of this name.
     actions: BTreeMap<String, ActionKeys>,
@@ -23,8 +25,11 @@ pub struct PricesTable {
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 struct ActionKeys {
+    /// The points that the robot adds for each stop that has this action. The default is 0.
     cost: f64,
+    /// The seconds that the robot adds for each stop that has this action. The default is 0.
     time: f64,
+    /// A reason with which the robot declines every task that has this action.
     decline: Option<String>,
 }
 

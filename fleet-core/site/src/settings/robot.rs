@@ -17,59 +17,69 @@ use crate::Wrong;
 #[serde(deny_unknown_fields, default)]
 #[non_exhaustive]
 pub struct RobotTable {
-    /// The robot's name or UUID.
+    /// The robot's *name* (see `docs/src/interfaces.md#names`) or UUID. This key must be given.
     pub id: Option<String>,
-    /// What moves; by default nothing does, and the body is simulated.
+    /// What the program moves. A `simulated` body reports tasks as done, and moves nothing. The other kinds are
+    /// *`socket`* (see `docs/src/body-protocol.md`), *`ros2`* (see `docs/src/ros2.md#drive-a-robot`) and *`vda5050`*
+    /// (see `docs/src/vda5050.md`). The default is `simulated`.
     pub body: Option<BodyKind>,
-    /// Where a `socket` body connects. By default `body.sock` in the data folder.
+    /// The Unix socket to which a `socket` body connects. By default, this is `body.sock` in the folder `data`.
     pub socket: Option<PathBuf>,
-    /// Seconds without a state line after which a `socket` body counts as gone. No command is valid for longer.
+    /// The seconds without a state line until a `socket` body counts as gone. No command is *valid* (see
+    /// `docs/src/body-protocol.md#commands-expire`) for longer. The default is 1.
     pub silence: Option<f64>,
-    /// Where the origin of a `socket` body's own map is in the fleet's map: x and y in metres, and the heading.
+    /// Where the origin of a `socket` body's own map is in the fleet's map, as x and y in metres, and the heading. The
+    /// default is `[0, 0, 0]`.
     pub origin: Option<[f64; 3]>,
-    /// How far from its goal a `socket` body may end a drive, in metres.
+    /// How many metres from its goal a `socket` body may end a drive. A drive that ends farther away has failed. The
+    /// default is 0.5.
     pub goal_tolerance: Option<f64>,
-    /// The radius of the disc in which the robot can turn, in metres. By default that of `[traffic]`.
+    /// The radius of the disc in which the robot can turn, in metres. By default, this is `traffic.radius`.
     pub radius: Option<f64>,
-    /// That radius while the robot carries a load.
+    /// The radius while the robot carries a load. The larger area is reserved before the work at a stop.
     pub loaded_radius: Option<f64>,
-    /// How far the robot moves from a stop while it works or charges there, in metres.
+    /// How many metres the robot moves from a stop while it works or charges there. By default, this is 0.
     pub dock: Option<f64>,
-    /// How far the robot can be from the pose that it reports, in metres.
+    /// How many metres the robot can be from its reported pose. By default, this is 0.
     pub pose_error: Option<f64>,
-    /// How far the robot wants to steer from its line, in metres. By default 1 for a body that navigates by itself.
+    /// How many metres the robot wants to steer from its line. By default, this is what the body states. Otherwise it
+    /// is 1 for `socket` and `ros2`, and 0 for others.
     pub leeway: Option<f64>,
-    /// How hard the robot brakes after a halt, in m/s².
+    /// The robot's deceleration after a halt, in m/s². By default, a halt takes `timing.stopping`.
     pub braking: Option<f64>,
-    /// The robot's speed for planning, in metres a second.
+    /// The robot's speed for planning, in metres a second. The default is 1.
     pub speed: Option<f64>,
-    /// Where the robot starts: x and y in metres.
+    /// Where the robot starts, as x and y in metres. On a map, the default moves to the nearest reachable point. The
+    /// default is `[0, 0]`.
     pub at: Option<[f64; 2]>,
-    /// The level of the map that it is on at first.
+    /// The level of the map on which the robot starts.
     pub level: Option<String>,
-    /// The named place where it is at first, in place of `at` and `level`.
+    /// The named place where the robot starts, in place of `at` and `level`.
     pub site: Option<String>,
-    /// What the robot can do. Tasks name these abilities in `needs`.
+    /// What the robot can do, as up to 64 names of lower-case letters, digits, `-`, `_` and `.`. Tasks name these
+    /// abilities in `needs`. The default is `[]`.
     pub abilities: Abilities,
-    /// The actions that the robot can do at a stop. It gets no task with another action.
+    /// The *actions* (see `docs/src/interfaces.md#actions`) that the robot can do at a stop. It gets no task with
+    /// another action. The default is `[]`.
     pub actions: Vec<String>,
     /// What the robot adds to its bids, unless its body states prices.
     pub prices: Option<PricesTable>,
-    /// What the robot can carry, in up to four dimensions.
+    /// What the robot can carry, in up to four dimensions. The default is `[]`.
     pub capacity: Vec<f64>,
     /// The robot's battery. Without one, the robot never charges.
     pub battery: Option<BatterySpec>,
-    /// Seconds in which the simulated body charges from empty to full.
+    /// The seconds in which the simulated body charges from empty to full. The default is 600.
     pub charging_time: Option<f64>,
-    /// How the simulated body speeds up and brakes, in m/s².
+    /// How fast the simulated body speeds up and brakes, in m/s². By default, this is `speed` squared.
     pub acceleration: Option<f64>,
-    /// How fast the simulated body turns on the spot, in radians a second.
+    /// How fast the simulated body turns on the spot, in radians a second. By default, this is twice `speed`.
     pub turning_rate: Option<f64>,
-    /// The file to which the robot appends its execution log.
+    /// The file to which the robot appends its *execution log* (see `docs/src/formats.md#the-execution-log`).
     pub log: Option<PathBuf>,
-    /// The file to which the robot appends each new pose of its body.
+    /// The file for the *pose log* (see `docs/src/formats.md#the-pose-log`), to which the robot appends each new pose
+    /// of its body.
     pub pose_log: Option<PathBuf>,
-    /// Seconds that the robot has to finish its current task when it is told to stop.
+    /// The seconds that the robot has to finish its task when it is told to stop. The default is 30.
     pub drain_within: Option<f64>,
 }
 

@@ -11,14 +11,16 @@ use crate::{Wrong, names};
 #[serde(deny_unknown_fields, default)]
 #[non_exhaustive]
 pub struct SuccessionTable {
-    /// Whether a running robot takes the place of a witness that leaves or stays silent. Default: true.
+    /// Whether another robot replaces a witness robot that leaves or stays silent. The default is `true`.
     pub enabled: bool,
-    /// The seconds of silence after which a witness is replaced.
+    /// How many seconds a witness robot may be silent before it is replaced. By default, this is ten times `suspicion`.
     pub after: Option<f64>,
-    /// The robots that may become witnesses, beside the first ones. Default: all, but none with certificates.
+    /// The robots that may become witnesses, in addition to those in `witnesses`. By default, all robots may, but with
+    /// certificates only the first witnesses.
     pub among: Option<Vec<String>>,
-    /// Whether only a person's order begins the fleet, so that empty data folders never start one. If the settings name
-    /// no witnesses, that order chooses them among the robots that run. Default: false.
+    /// Whether robots with empty data folders wait until a person *founds the fleet* (see
+    /// `docs/src/alone.md#one-fleet-for-life`). This is only for a fleet without servers. Without `witnesses`, the
+    /// founding chooses the first witnesses among the robots that run. The default is `false`.
     pub require_founding: bool,
 }
 

@@ -14,13 +14,14 @@ use crate::Wrong;
 #[serde(deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Assumed {
-    /// Longest time from a question to its answer, in seconds.
+    /// The longest round trip, up to 10 seconds. This key must be given.
     pub round_trip: f64,
-    /// Share of frames that are lost.
+    /// The share of messages that are lost each way, up to 0.5. This key must be given.
     pub loss: f64,
-    /// Longest time in which nothing gets through, in seconds.
+    /// The longest silence that must not cost a lease, up to 3,600 seconds. State at least `link.lease`. This key must
+    /// be given.
     pub outage: f64,
-    /// The accepted chance, at each renewal, of losing a lease because answers are missing.
+    /// The accepted chance of losing a lease at each renewal, from 1e-12 to 0.1. The default is 1e-9.
     pub risk: Option<f64>,
 }
 
@@ -49,26 +50,48 @@ impl Assumed {
     }
 }
 
-/// Timings: as the fields of [`Config`], in seconds.
+/// The table `[timing]` of a settings file. Its keys set the timings of [`Config`], in seconds.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields, default)]
-#[allow(missing_docs)] // they are documented there
 #[non_exhaustive]
 pub struct Timing {
+    /// The time between heartbeats. The default is 0.5.
     pub heartbeat: Option<f64>,
+    /// How long a robot may work without an answer from the orchestrators. It must exceed `heartbeat` plus `stopping`.
+    /// The default is 5.
     pub lease: Option<f64>,
+    /// The longest time that the body needs to stand still after a halt. A robot begins to stop this long before its
+    /// lease ends. The default is 0.5.
     pub stopping: Option<f64>,
+    /// How long the leader may be silent before the next orchestrator takes over. It must exceed `heartbeat`. The
+    /// default is 1.2.
     pub suspicion: Option<f64>,
+    /// How much longer than `suspicion` a robot waits before it continues *without the leader* (see
+    /// `docs/src/strategies.md#when-a-robot-cannot-hear-the-leader`). The default is 5.
     pub degrade: Option<f64>,
+    /// How long the leader must be back before the robot relies on it again. Robots raise this and `degrade` on slow
+    /// links. The default is 10.
     pub restore: Option<f64>,
+    /// How long tasks are collected before an auction. The default is 0.05.
     pub gather: Option<f64>,
+    /// The longest wait for bids. The default is 1.
     pub auction: Option<f64>,
+    /// The time until an unanswered message is repeated. The default is 0.25.
     pub retry: Option<f64>,
+    /// The time until a task that nobody took is offered again. The default is 5.
     pub reoffer: Option<f64>,
+    /// How long a robot waits between choosing a task and claiming it. The default is 0.3.
     pub settle: Option<f64>,
+    /// The same wait as `settle`, for tasks beyond the robot's next two. A robot also waits this long for the leader's
+    /// advice. The default is 5.
     pub commit: Option<f64>,
+    /// How long a robot may be silent before other robots ignore its choices. It must exceed `heartbeat`, and the time
+    /// that a message takes to cross the whole network. The default is 10.
     pub absence: Option<f64>,
+    /// How long an ended task's content is kept. The default is 3,600.
     pub keep: Option<f64>,
+    /// An ended task's id is kept for twice this time, and an orchestrator that is away for this long becomes *stale*
+    /// (see `docs/src/concepts.md#leading-and-forgetting`). It must be at least `keep`. The default is 86,400.
     pub remember: Option<f64>,
 }
 

@@ -59,14 +59,16 @@ pub(super) fn is_number(column: &str) -> bool {
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct ListsTable {
-    /// The column that each heading stands for.
+    /// The column that each heading stands for, such as `{ From = "site" }`.
     columns: BTreeMap<String, String>,
-    /// The headings of columns that say nothing to robots.
+    /// The headings of columns to leave out silently. The default is `[]`.
     ignore: Vec<String>,
-    /// For each column, what its words stand for.
+    /// For each column, what its words stand for, such as `site = { Ramp = "dock-1" }`. The words for the first stop
+    /// also apply to the second.
     words: BTreeMap<String, BTreeMap<String, String>>,
-    /// What is written in any column for an empty cell.
+    /// The words that stand for an empty cell in any column, such as `NULL`. The default is `[]`.
     empty: Vec<String>,
+    /// Whether the rows are `tasks` or *`stops`* (see `docs/src/interfaces.md#rows-as-stops`). The default is `tasks`.
     rows: Rows,
 }
 

@@ -20,13 +20,14 @@ use crate::{Wrong, names};
 #[serde(deny_unknown_fields, default)]
 #[non_exhaustive]
 pub struct PlacementTable {
-    /// The placement file, or the name of a pattern.
+    /// The *placement file* (see `docs/src/input-files.md#the-placement-file`), or the name of a pattern.
     pub site: Option<PathBuf>,
-    /// The name of this machine in the site. Default: the robot's name.
+    /// The name of this machine in the placement file. By default, this is the robot's name.
     pub machine: Option<String>,
-    /// Seconds of a bad link until the robot takes the fallback.
+    /// How many seconds a link must be bad until the robot takes the *fallback* (see `docs/src/deploy.md#offload`). The
+    /// default is 1.
     pub degrade: Option<f64>,
-    /// Seconds of a good link until the robot returns.
+    /// How many seconds the link must be good until the robot returns. The default is 10.
     pub restore: Option<f64>,
 }
 

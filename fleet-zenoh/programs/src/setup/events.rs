@@ -17,15 +17,17 @@ const MIN_KEEP: u64 = 1 << 20;
 #[serde(deny_unknown_fields, default)]
 #[non_exhaustive]
 pub struct EventsTable {
-    /// Whether orchestrators write the event log. By default they do.
+    /// Whether orchestrators write the event log. The default is `true`.
     pub log: bool,
-    /// Whether orchestrators also record their inputs for a replay.
+    /// Whether orchestrators also record their inputs for a *replay* (see `docs/src/monitoring.md#replay`). The default
+    /// is `false`.
     pub record: bool,
-    /// Bytes of the event log.
+    /// How many bytes the event log may take. The default is 1,073,741,824.
     pub keep: Option<u64>,
-    /// Bytes of all recordings.
+    /// How many bytes all recordings may take. A single recording may use half of that. The default is 4,294,967,296.
     pub keep_recordings: Option<u64>,
-    /// The OpenTelemetry collector that gets the traces of tasks.
+    /// The OpenTelemetry collector for the *traces* (see `docs/src/monitoring.md#traces`) of tasks, also on robots.
+    /// HTTPS needs a publicly trusted certificate.
     pub otlp: Option<String>,
 }
 

@@ -72,9 +72,15 @@ pub(crate) enum Tier {
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct HealthTable {
+    /// The program's *health group* (see `docs/src/monitoring.md#health-groups`). The default is `default`.
     cell: Option<String>,
+    /// The kind of machine, which is `robot`, `edge` or `cloud`. By default, this is `robot` for robots, and otherwise
+    /// `edge`.
     pub(crate) tier: Option<Tier>,
+    /// The seconds between reports. A working robot reports five times less often, but reports a change of level at
+    /// once. The default is 1.
     every: Option<f64>,
+    /// Where the program reads thermal zones and the GPU's load. The default is `/sys`.
     sysfs: Option<PathBuf>,
     checks: BTreeMap<String, CheckTable>,
 }
@@ -82,21 +88,40 @@ pub struct HealthTable {
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 struct CheckTable {
+    /// The limit at which the level becomes `WARN`.
     warn: Option<f64>,
+    /// The limit at which the level becomes `ERROR`.
     error: Option<f64>,
+    /// How far a value must come back from a limit. The default is 0.
     hysteresis: Option<f64>,
+    /// Whether low values are bad. The default is `false`.
     below: Option<bool>,
+    /// The unit to show.
     unit: Option<String>,
+    /// How many seconds readings must be worse until the level changes. The default is 0.
     raise_after: Option<f64>,
+    /// How many seconds readings must be better until the level changes. The default is 3.
     recover_after: Option<f64>,
+    /// The seconds without a reading until the level becomes `STALE`. The default is 2.
     stale_after: Option<f64>,
+    /// Whether `STALE` acts like `ERROR`. By default, this is `true` for a check with a source.
     required: Option<bool>,
+    /// *What the robot does* (see `docs/src/monitoring.md#what-a-failed-check-does`) at `ERROR`, which is `drain`,
+    /// `abort` or `none`. With `loses`, the default changes to `none`. The default is `drain`.
     effect: Option<Effect>,
+    /// The abilities that the robot loses at `ERROR`. The default is `[]`.
     loses: Option<Abilities>,
+    /// A command that prints lines like `71.5` or `ERROR belt slips`. It inherits real-time settings. If it exits, the
+    /// program kills its children and restarts it.
     command: Option<Vec<String>>,
+    /// A file that gives the same kind of lines as a `command`.
     file: Option<PathBuf>,
+    /// A factor for the values of a `file` or `command`. The default is 1.
     scale: Option<f64>,
+    /// The entry in `/diagnostics` that gives the readings.
     ros2: Option<String>,
+    /// Whether the *body* (see `docs/src/robot-interfaces.md#from-the-body`) reports this check. The default is
+    /// `false`.
     body: bool,
 }
 

@@ -15,15 +15,17 @@ const SHORTEST: Duration = Duration::from_millis(100);
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct ReportsTable {
-    /// A folder, or `s3://bucket/prefix`.
+    /// Where *uploads* (see `docs/src/monitoring.md#upload-logs`) go, which is a folder, `file:///PATH` or
+    /// `s3://BUCKET/PREFIX`. This key must be given.
     pub(crate) to: String,
-    /// The highest rate of sending, in bytes a second.
+    /// The highest rate of sending, in bytes a second. It is capped by `bandwidth.bulk`. The default is 50,000.
     #[serde(default = "rate")]
     pub(crate) rate: u32,
-    /// The most bytes of reports that wait on disk. Beyond that the oldest are dropped.
+    /// How many bytes may wait on disk, in up to 4,096 uploads. Beyond that, the oldest uploads are dropped. The
+    /// default is 67,108,864.
     #[serde(default = "keep")]
     pub(crate) keep: u64,
-    /// Seconds between two reports.
+    /// The seconds between two uploads. The default is 60.
     #[serde(default = "every")]
     pub(crate) every: f64,
 }

@@ -21,45 +21,52 @@ const DAY: f64 = 86_400.0;
 #[serde(deny_unknown_fields, default)]
 #[non_exhaustive]
 pub struct Ros2Table {
-    /// The Zenoh router of ROS 2: that of `rmw_zenoh`, or the bridge.
+    /// The addresses of the router of `rmw_zenoh`, or of the bridge. The default is `["tcp/127.0.0.1:7447"]`.
     pub connect: Vec<String>,
-    /// The `ROS_DOMAIN_ID` of nodes with `rmw_zenoh`.
+    /// The domain of `rmw_zenoh`. Without the key, `ROS_DOMAIN_ID` is used if it is set. The default is 0.
     pub domain: Option<u32>,
-    /// The namespace of the bridge, if nodes are behind one.
+    /// The namespace of `zenoh-bridge-ros2dds`, or `"/"`, if nodes are behind that bridge. If you also set `domain`,
+    /// topics use both, and the body uses `rmw_zenoh`.
     pub bridge: Option<String>,
-    /// The release of ROS 2, such as `jazzy`.
+    /// The release of ROS 2, which is `humble`, `jazzy`, `kilted` or `lyrical`. Without the key, `ROS_DISTRO` is used
+    /// if it is set. The default is `jazzy`.
     pub distribution: Option<String>,
-    /// The coordinate frame of all places.
+    /// The coordinate frame of all places. The default is `map`.
     pub frame: Option<String>,
-    /// Silence after which the router gives up the link to this program.
+    /// How many seconds this program may be silent until the router drops the link, as with `link.lease`. The default
+    /// is 3.
     pub lease: Option<f64>,
-    /// Time between two messages on each topic.
+    /// The seconds between two messages on a topic. The default is 1.
     pub every: Option<f64>,
-    /// Whether an orchestrator takes tasks from ROS. By default it does, unless it has a certificate.
+    /// Whether an orchestrator takes tasks from ROS. By default, this is `true` without certificates.
     pub requests: Option<bool>,
     /// The robot's namespace, such as `/robot_7`.
     pub namespace: Option<String>,
-    /// The topic with the robot's pose.
+    /// The topic with the robot's pose, as a `PoseWithCovarianceStamped` or `PoseStamped`. The default is `amcl_pose`.
     pub pose_topic: Option<String>,
-    /// The topic with the robot's battery.
+    /// The topic with the robot's `BatteryState`. It needs `robot.battery`. The default is `battery_state`.
     pub battery_topic: Option<String>,
-    /// How long that topic may be silent before the robot takes no tasks.
+    /// How many seconds `battery_topic` may be silent before the robot stops taking tasks. The default is 30.
     pub battery_timeout: Option<f64>,
-    /// The topic on which the robot shows slot and epoch to doors and lifts.
+    /// The topic on which the robot shows its slot and epoch to doors and lifts. The default is `resource_grants`.
     pub grant_topic: Option<String>,
-    /// The topic on which Nav2's controller takes a limit of the speed.
+    /// The topic on which Nav2's controller takes the *speed limit* (see `docs/src/deploy.md#speed`). The default is
+    /// `speed_limit`.
     pub speed_topic: Option<String>,
-    /// The action that does the work at a stop.
+    /// The action that does the work at a stop. By default, the robot waits, unless it has a `work_service`.
     pub work_action: Option<String>,
-    /// The service that does the work at a stop.
+    /// The service that does the work at a stop. By default, the robot waits, unless it has a `work_action`.
     pub work_service: Option<String>,
-    /// How long that action or service may take.
+    /// How many seconds that action or service may take. After that the work fails, with its *load in doubt* (see
+    /// `docs/src/live.md#when-a-begun-task-leaves-its-robot`). The default is 600.
     pub work_timeout: Option<f64>,
-    /// How long an action server may be away before the task fails.
+    /// How many seconds the action server may be absent, or refuse goals, until an attempt fails. The default is 60.
     pub patience: Option<f64>,
-    /// How many metres from its goal the robot may stop.
+    /// How many metres from its goal the robot may end a drive, as with `robot.goal_tolerance`. With `inf`, the robot
+    /// trusts the action server. The default is 0.5.
     pub goal_tolerance: Option<f64>,
-    /// Whether the action server takes a new goal in place of a running one, as Nav2 does. Drives can then grow.
+    /// Whether a new goal replaces a running one, as in Nav2. Under traffic control, drives can then grow, so the robot
+    /// stops only at corners. The default is `false`.
     pub replaces_goals: bool,
 }
 

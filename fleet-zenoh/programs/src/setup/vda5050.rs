@@ -17,11 +17,17 @@ const VEHICLES: usize = 1000;
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub(crate) struct Vda5050Table {
+    /// The broker, as `mqtt://HOST:PORT`, `mqtts://HOST:PORT` or `simulated`. This key must be given.
     pub(crate) broker: Option<String>,
+    /// The name with which the gateway logs in to the broker.
     username: Option<String>,
+    /// The file with the password for the broker. `FLEET_MQTT_PASSWORD` overrides the file.
     password_file: Option<PathBuf>,
+    /// The PEM file of the broker's certificate authority.
     authority: Option<PathBuf>,
+    /// The PEM file of a client certificate.
     certificate: Option<PathBuf>,
+    /// The PEM file with the key of that certificate.
     key: Option<PathBuf>,
     vehicles: Vec<Group>,
 }
@@ -30,12 +36,20 @@ pub(crate) struct Vda5050Table {
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Group {
+    /// The manufacturer of the vehicles, as in their topics. This key must be given.
     manufacturer: String,
+    /// The serial numbers of the vehicles, as in their topics. This key must be given.
     serials: Vec<String>,
-    /// Their names as robots, in the same order. By default they are the serial numbers.
+    /// Their names as robots, in the same order. The default is the serial numbers.
     names: Option<Vec<String>>,
+    /// Their speed, in metres a second. By default, it comes from `[robot]`, or else from the factsheet. If neither
+    /// gives a value, the gateway assumes 1 m/s.
     speed: Option<f64>,
+    /// What each of them can carry. By default, it comes from `[robot]`, or else from the factsheet. If neither gives a
+    /// value, the gateway assumes one load.
     capacity: Option<Vec<f64>>,
+    /// Their radius, in metres. By default, it comes from `[robot]`, or else from the factsheet. If neither gives a
+    /// value, the gateway assumes `traffic.radius`.
     radius: Option<f64>,
     #[serde(default)]
     dialect: Dialect,

@@ -8,14 +8,17 @@ use serde::Deserialize;
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct WebhookTable {
+    /// Where the leader posts events. This key must be given.
     pub(crate) url: String,
-    /// The file with the secret that signs the events.
+    /// The file with the secret that signs the events. It holds 24 or more random bytes in Base64, optionally after
+    /// `whsec_`. This key must be given.
     pub(crate) secret_file: PathBuf,
-    /// A second secret that signs them, while receivers change over to the first.
+    /// The file with a second secret that also signs, while the receiver changes over to the first.
     pub(crate) old_secret_file: Option<PathBuf>,
-    /// The certificates to trust for HTTPS, in place of the public authorities.
+    /// The PEM file of the receiver's certificate authority, if that is not public. It replaces the public authorities.
     pub(crate) authority: Option<PathBuf>,
-    /// The kinds of event to send. Without any: stops, ends and stranded loads.
+    /// The *kinds of events* (see `docs/src/interfaces.md#task-events`) to send. By default, the leader sends stops,
+    /// ends and stranded loads.
     #[serde(default)]
     pub(crate) what: Vec<String>,
 }

@@ -16,15 +16,25 @@ use super::{Installer, at};
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct UpdateTable {
+    /// The public keys that the robot trusts. This key must be given.
     keys: Vec<String>,
+    /// The folder with new files.
     source: Option<PathBuf>,
+    /// A command that downloads `{name}` to `{file}`.
     fetch: Vec<String>,
+    /// A symbolic link to the program. The robot points it at the new file, and restarts.
     program: Option<PathBuf>,
+    /// A symbolic link to a file other than the program. The robot points it at the new file, and restarts.
     file: Option<PathBuf>,
+    /// A command that tests `{file}` before the link changes. By default, a program must answer `--version`.
     check: Vec<String>,
+    /// A command that prints the running version.
     version: Vec<String>,
+    /// A command that activates `{version}`, for example by rebooting. It also gets `{file}`.
     install: Vec<String>,
+    /// A command that activates the earlier `{version}` again, for example by rebooting.
     revert: Vec<String>,
+    /// The longest time for a command, in seconds. Commands run without a shell. The default is 900.
     timeout: Option<std::num::NonZeroU32>,
 }
 
