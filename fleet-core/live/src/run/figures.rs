@@ -18,7 +18,7 @@ pub struct Tasks {
     pub cancelled: usize,
     /// The number of submitted tasks that were not done, failed or cancelled by the end.
     pub unserved: usize,
-    /// The number of tasks that were open again after a robot had them.
+    /// The number of tasks that were open again because a robot lost them or gave them back, often for a better plan.
     pub reopened: usize,
 }
 
@@ -42,7 +42,7 @@ pub struct Spread {
 /// The tasks of one priority.
 #[derive(Clone, Copy, PartialEq, Debug, Serialize)]
 pub struct Class {
-    /// The priority of the tasks.
+    /// The priority of the tasks, which is `critical`, `high`, `normal` or `low`.
     pub priority: Priority,
     /// The number of tasks that were done.
     pub done: usize,
@@ -61,28 +61,29 @@ pub struct Class {
 /// The messages of a run.
 #[derive(Clone, Copy, PartialEq, Debug, Default, Serialize)]
 pub struct Messages {
-    /// The number of messages that were sent. A broadcast counts once.
+    /// The number of messages that were sent. A broadcast counts once. Messages between vehicles and gateways do not
+    /// count.
     pub sent: u64,
     /// The number of copies that arrived, duplicates included.
     pub delivered: u64,
     /// The number of copies that were lost. Each receiver of a broadcast counts.
     pub lost: u64,
-    /// Bytes on all links.
+    /// The bytes of all copies, on all links.
     pub bytes: u64,
     /// The messages that were sent for each task done.
     pub per_task: f64,
-    /// Bytes for each task that was done.
+    /// The bytes that were sent for each task done.
     pub bytes_per_task: f64,
 }
 
 /// The real time that the nodes of a run computed.
 #[derive(Clone, Copy, PartialEq, Debug, Default, Serialize)]
 pub struct Compute {
-    /// Awards that were accepted.
+    /// The number of awards that robots accepted.
     pub decisions: u64,
-    /// The microseconds that all nodes together computed for each accepted award.
+    /// The real microseconds that all nodes together computed for each accepted award.
     pub micros_per_decision: f64,
-    /// Seconds that all nodes together computed.
+    /// The real seconds that all nodes together computed.
     pub total: f64,
 }
 

@@ -17,15 +17,18 @@ const WARM_UP: (f64, f64) = (0.2, 600.0);
 #[derive(Clone, Copy, PartialEq, Debug, Default, Serialize)]
 #[non_exhaustive]
 pub struct Throughput {
-    /// When the warm-up ends.
+    /// When the warm-up ends, and the measurement begins.
     pub warm_up: f64,
     /// When the measurement ends.
     pub until: f64,
-    /// The rate at which orders were done between the two.
+    /// The rate at which orders were *done after the warm-up* (see `docs/src/input-files.md#throughput`).
     pub orders_per_hour: f64,
-    /// The rate at which orders arrived after the warm-up, up to the last one. `None` if none did.
+    /// The rate at which orders arrived after the warm-up, up to the last one. There is no rate (`null` in JSON) if
+    /// none did.
     pub offered_per_hour: Option<f64>,
-    /// The orders that had arrived and not ended: after the warm-up, and when the last one arrived.
+    /// The number of open orders after the warm-up, and when the last one arrived.
+    ///
+    /// An order is open if it has arrived and not ended.
     pub backlog: [usize; 2],
 }
 
@@ -33,13 +36,15 @@ pub struct Throughput {
 #[derive(Clone, PartialEq, Debug, Serialize)]
 #[non_exhaustive]
 pub struct Lateness {
-    /// The name of the priority.
+    /// The name of a priority that had orders.
     pub priority: String,
-    /// The orders with a due time that are done, have failed, or are overdue.
+    /// The number of *orders with a due time* (see `docs/src/input-files.md#lateness`) that are done, have failed, or
+    /// are overdue.
     pub due: usize,
-    /// Those of them that were not done in time.
+    /// How many of those orders were not done in time.
     pub late: usize,
-    /// The mean of their lateness, in seconds. An order in time counts as zero, and one that is not done until the end of the run.
+    /// The mean lateness of the orders with a due time, in seconds. An order in time counts as zero, and an order that
+    /// is not done counts as late until the end of the run.
     pub mean: f64,
     /// The greatest lateness, in seconds.
     pub max: f64,

@@ -342,27 +342,27 @@ pub struct Settings {
     pub strategy: String,
     /// The name of the algorithm that gave tasks to robots.
     pub algorithm: String,
-    /// The algorithm, by its [first name](first_name).
+    /// The algorithm by its [first name](first_name), which is `auction` or `plan`.
     pub allocator: String,
     /// The name of the priority scheme.
     pub priority: String,
-    /// The priority scheme, by its [first name](first_name).
+    /// The priority scheme by its [first name](first_name), which is `ageing`, `classes` or `due`.
     pub urgency: String,
     /// The objective: the name of a preset, or weights.
     pub objective: String,
-    /// Which nodes were neighbours, as written on the command line.
+    /// Which nodes were neighbours, as written on the command line. For radios this is their range, such as `20`.
     pub topology: String,
     /// Which messages were lost, as the command line has it.
     pub fading: String,
-    /// Share of messages lost.
+    /// The share of messages that were lost, as chosen.
     pub loss: f64,
-    /// Share of messages that arrived twice.
+    /// The share of messages that arrived twice, as chosen.
     pub duplicate: f64,
-    /// Share of messages that could be overtaken.
+    /// The share of messages that could be overtaken, as chosen.
     pub reorder: f64,
-    /// Shortest delay of a message, in seconds.
+    /// The shortest delay of a message, in seconds.
     pub delay_min: f64,
-    /// Longest delay of a message that was not held back, in seconds.
+    /// The longest delay of a message that was not held back for reordering, in seconds.
     pub delay_max: f64,
 }
 

@@ -12,17 +12,18 @@ use crate::scenario::Scenario;
 /// The numbers of a run. Times are in seconds of simulated time, unless they say otherwise.
 #[derive(Clone, PartialEq, Debug, Serialize)]
 pub struct Summary {
-    /// Name of the scenario.
+    /// The name of the scenario.
     pub scenario: String,
     /// The seed of the run.
     pub seed: u64,
     /// How the run was made.
     pub settings: Settings,
-    /// Robots at the start.
+    /// The number of robots at the start.
     pub robots: usize,
-    /// Whether all tasks ended; if not, the run reached its duration or was interrupted.
+    /// Whether all tasks ended. If not, the run reached its duration or was interrupted.
     pub complete: bool,
-    /// The first promise of S1, S2 and S4 that was broken, and how; none, unless there is a mistake in the library.
+    /// The first violation of the promises *S1, S2 or S4* (see `docs/src/guarantees.md`). There is none (`null` in
+    /// JSON) unless the library has a mistake.
     pub broken: Option<String>,
     /// The simulated seconds that the run lasted.
     pub duration: f64,
@@ -32,17 +33,17 @@ pub struct Summary {
     pub tasks: Tasks,
     /// When the last task was done, in seconds since the run began.
     pub makespan: f64,
-    /// Time from submission (or release, if later) to the end, of tasks done.
+    /// The time that each task done took from its submission, or its release if that is later, to its end.
     pub flowtime: Spread,
-    /// Time from submission to the first award.
+    /// The time from a task's submission to its first award.
     pub time_to_award: Spread,
     /// Lateness and waiting times, for each priority.
     pub classes: Vec<Class>,
-    /// Metres driven by all robots.
+    /// The metres that all robots drove.
     pub travel: f64,
-    /// Share of the run in which a robot drove or worked, over the robots.
+    /// The share of the run in which each robot drove to a task, waited at a stop or worked.
     pub utilization: Spread,
-    /// Tasks done by each robot.
+    /// The number of tasks that each robot did.
     pub tasks_per_robot: Spread,
     /// The numbers and bytes of the messages that nodes sent.
     pub messages: Messages,

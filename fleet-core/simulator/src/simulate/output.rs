@@ -42,7 +42,10 @@ impl Output<'_> {
             summary: &'a Summary,
             #[serde(flatten)]
             figures: &'a Figures,
+            /// The number of robots whose battery was empty.
             ran_empty: usize,
+            /// The number of unserved tasks for which no robot's *battery* (see `docs/src/traffic.md#charging`) is
+            /// large enough.
             out_of_range: usize,
             #[serde(skip_serializing_if = "<[_]>::is_empty")]
             resources: &'a [ResourceFigures],

@@ -8,8 +8,10 @@ use crate::scenario::{Labels, Scenario};
 
 #[derive(Serialize)]
 pub(super) struct LongestPause {
+    /// The node that *computed* (see `docs/src/simulator.md#slow-cores`) for longest in one call. `longest_pause` is
+    /// `null` if computing is free.
     node: String,
-    /// In simulated seconds.
+    /// For how many simulated seconds that node computed.
     seconds: f64,
     #[serde(skip)]
     is_too_long: bool,

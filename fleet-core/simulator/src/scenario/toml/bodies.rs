@@ -17,29 +17,49 @@ const MOST: usize = 1000;
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct BodiesKeys {
+    /// How fast a body speeds up and brakes, in m/s². A halted body brakes harder if it must, to stand within
+    /// `timing.stopping`. The default is `0.5`.
     acceleration: Option<f64>,
+    /// How fast a body turns, in radians a second. It stops and turns on the spot at each bend of more than 0.2 rad.
+    /// The default is `1.5`.
     turning_rate: Option<f64>,
+    /// The largest error of a reported pose, up to 1. State it in the robots' `pose_error`, or else a body can stand
+    /// outside its reserved area by that much. Beyond `traffic.tolerance` plus `pose_error`, robots halt because they
+    /// seem to have left their path. The default is `0.0`.
     pose_noise: Option<f64>,
+    /// How far the reported pose jumps, up to 2. It does so for about one second in eight. State the jumps in
+    /// `pose_error`. The default is `0.0`.
     pose_jumps: Option<f64>,
+    /// How far a moving body sways to each side, up to 1. The default is `0.0`.
     sway: Option<f64>,
+    /// Whether a drive can grow under traffic control. With `false`, bodies *stop after each drive* (see
+    /// `docs/src/traffic.md#drive-without-stopping`). The default is `true`.
     growing_drives: Option<bool>,
 }
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct PalletKeys {
+    /// The place of the pallet. This key must be given.
     at: Spot,
+    /// The size of the pallet. The default is `0.5`.
     radius: Option<f64>,
+    /// When the pallet appears. By default, it is there from the start.
     from: Option<f64>,
+    /// When the pallet disappears. By default, it stays.
     until: Option<f64>,
 }
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct PersonKeys {
+    /// A list of the two places between which the person walks. This key must be given.
     between: [Spot; 2],
+    /// How fast the person walks. The default is `1.2`.
     speed: Option<f64>,
+    /// When the person comes. By default, the person is there from the start.
     from: Option<f64>,
+    /// When the person leaves. By default, the person stays.
     until: Option<f64>,
 }
 

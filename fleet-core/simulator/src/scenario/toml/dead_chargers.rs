@@ -11,9 +11,12 @@ use crate::scenario::{Regions, Scenario, Wrong};
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct DeadChargerKeys {
+    /// The name of a resource of the kind `charger`, or the place of any charger. This key must be given.
     charger: Spot,
+    /// When the charger loses its power. The default is `0.0`.
     #[serde(default)]
     at: f64,
+    /// The charger works again after this many seconds. By default, it never does.
     repair_after: Option<f64>,
 }
 

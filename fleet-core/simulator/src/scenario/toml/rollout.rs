@@ -14,10 +14,16 @@ use crate::scenario::Wrong;
 #[derive(Default, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub(super) struct RolloutKeys {
+    /// When the rollout starts. The default is `0.0`.
     at: f64,
+    /// The seconds for which a robot is off while it installs. The default is `30.0`.
     install: Option<f64>,
+    /// The *update plan* (see `docs/src/input-files.md#the-update-plan`), such as `{ at_once = 3 }`. By default, the
+    /// rollout follows the default plan.
     plan: Plan,
+    /// The health groups of robots, such as `{ cart-1 = "north" }`.
     cells: BTreeMap<String, String>,
+    /// What goes wrong on which robot, such as `{ cart-2 = "unhealthy" }`.
     defects: BTreeMap<String, Defect>,
 }
 

@@ -9,15 +9,30 @@ use crate::scenario::{Regions, Traffic, Wrong};
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct TrafficKeys {
+    /// Whether traffic control is on. With `false`, the other keys are kept for runs with `--traffic`. The default is
+    /// `true`.
     control: Option<bool>,
+    /// The radius of the disc around a robot, from 0.01 to 50. It is also used to count overlaps. The default is 0.35
+    /// cells on a MovingAI map, and otherwise the map's own, or 0.22.
     radius: Option<f64>,
+    /// How far a robot may be from its line. It must be 0.01 or more. The default is 0.05 cells on a MovingAI map, and
+    /// otherwise 0.05.
     tolerance: Option<f64>,
+    /// How much of its path a robot is granted ahead, up to 50. The default is `3.0`.
     ahead: Option<f64>,
+    /// How far a stop may be from the vertex that serves it, up to 10. A task with a stop that is farther, or behind a
+    /// wall, is not begun. The default is enough for the nearest vertex of each place of the scenario, and at least
+    /// 0.5.
     reach: Option<f64>,
+    /// The places to which idle robots go. If the list is empty, they use *the map's parking places* (see
+    /// `docs/src/maps.md#parking-places-and-chargers`). Without any, robots stay until they are in the way. The default
+    /// is `[]`.
     #[serde(default)]
     parking: Vec<Spot>,
+    /// The places that idle robots keep clear, in addition to the chargers. The default is `[]`.
     #[serde(default)]
     stations: Vec<Spot>,
+    /// A person takes a robot off the floor when it has been broken this long. By default, nobody does.
     remove_after: Option<f64>,
 }
 

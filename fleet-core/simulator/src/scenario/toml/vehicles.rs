@@ -18,11 +18,15 @@ const STREAM: u64 = 0x7665_6869_636c_6573;
 #[derive(Clone, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct VehiclesKeys {
+    /// The names of the robots that are vehicles. The default is all robots.
     robots: Option<Vec<String>>,
+    /// How the vehicles speak, as in the *gateway's settings* (see `docs/src/vda5050.md`). The default is version 2.0.
     #[serde(default)]
     dialect: Dialect,
+    /// The share of the messages between vehicle and gateway that is lost. The default is `0.0`.
     #[serde(default)]
     loss: f64,
+    /// The longest delay of such a message, up to 5. The default is `0.0`.
     #[serde(default)]
     delay: f64,
 }

@@ -32,20 +32,31 @@ pub(crate) struct Figures {
 /// The seconds of all robots together.
 #[derive(Clone, Copy, Default, Serialize)]
 pub(crate) struct RobotTime {
+    /// The *seconds that all robots spent* (see `docs/src/input-files.md#the-robots-time`) at work.
     pub(crate) work: f64,
+    /// The time that their distances take at full speed.
     pub(crate) driving: f64,
+    /// The time that braking and turning add to their drives.
     pub(crate) braking_and_turning: f64,
+    /// The time that they waited, which is the sum of `waits`.
     pub(crate) waiting: f64,
+    /// The time that they spent at chargers.
     pub(crate) charging: f64,
+    /// The time in which they had nothing to do.
     pub(crate) idle: f64,
+    /// The time in which they were out of order.
     pub(crate) broken: f64,
 }
 
 /// The seconds that robots have waited for one place.
 #[derive(Clone, Serialize)]
 pub(crate) struct Wait {
+    /// *The cause* (see `docs/src/input-files.md#the-costliest-waits`) of the wait, in words. The costliest wait comes
+    /// first.
     pub(crate) place: String,
+    /// The kind of place, which is `passage`, `station`, `charger` or `other`.
     pub(crate) kind: &'static str,
+    /// The seconds that all robots waited for it.
     pub(crate) seconds: f64,
 }
 

@@ -18,7 +18,9 @@ const UNDER_WAY: &str = "under way when the run ended";
 pub(crate) struct Unfinished {
     #[serde(skip)]
     pub(crate) id: TaskId,
+    /// The name of a task that has not ended.
     task: String,
+    /// That task's own cause.
     pub(crate) why: String,
     #[serde(skip)]
     cause: String,
@@ -27,7 +29,9 @@ pub(crate) struct Unfinished {
 /// The unfinished tasks with one cause.
 #[derive(Clone, Serialize)]
 pub(crate) struct Group {
+    /// The cause, in words. The most frequent cause comes first.
     pub(crate) cause: String,
+    /// The number of tasks with this cause.
     pub(crate) count: usize,
     example: Unfinished,
 }

@@ -15,7 +15,8 @@ use crate::simulate::figures::Unfinished;
 /// The keys that traffic adds to the summary.
 #[derive(Serialize)]
 pub(crate) struct TrafficSummary {
-    /// None if they were not counted.
+    /// How often two robots overlapped. The key is there only *if overlaps were counted* (see
+    /// `docs/src/commands.md#rules-of-a-simulated-run`).
     #[serde(skip_serializing_if = "Option::is_none")]
     overlaps: Option<u64>,
     #[serde(skip_serializing_if = "Option::is_none")]
