@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Makes the manual's tables of verbs, flags, HTTP paths and metrics, from the programs and from openapi.json.
+"""Makes the manual's tables of verbs, flags, HTTP paths, metrics and keys, from the programs, openapi.json and doc comments.
 
 Run this after `cargo test --workspace --no-run`. It fails if a page is out of date. With `--write` it updates the pages.
 """
@@ -13,9 +13,11 @@ import time
 from collections import defaultdict
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack, closing, suppress
+from functools import partial
 from http.client import HTTPConnection
 from pathlib import Path
 
+import keys
 from manual import PATIENCE, ROOT, TARGET, end, help_of, verbs_of
 from ports import free_port
 
@@ -145,17 +147,24 @@ def metrics() -> list[str]:
     return table("| metric | type | labels | meaning | programs |", rows)
 
 
-PARTS: dict[str, tuple[str, Callable[[], list[str]]]] = {
-    "programs": ("docs/src/commands.md", programs),
-    "paths": ("docs/src/interfaces.md", http_paths),
-    "metrics": ("docs/src/interfaces.md", metrics),
-}
+def key_table(page: str, source: keys.Table) -> list[str]:
+    """A table of keys, from the doc comments of their fields."""
+    return table(source.head(), list(source.rows(page)))
+
+
+# Each part has a page, a name in that page's marker, and a function that makes it.
+PARTS: list[tuple[str, str, Callable[[], list[str]]]] = [
+    ("docs/src/commands.md", "programs", programs),
+    ("docs/src/interfaces.md", "paths", http_paths),
+    ("docs/src/interfaces.md", "metrics", metrics),
+    *((page, name, partial(key_table, page, source)) for page, tables in keys.PAGES.items() for name, source in tables.items()),
+]
 
 
 def main() -> int:
     """Compares each made part of a page with today's, or writes it. The exit code is 1 if a page is out of date."""
     status = 0
-    for name, (page, make) in PARTS.items():
+    for page, name, make in PARTS:
         text = (ROOT / page).read_text(encoding="utf-8")
         begin = f"<!-- made by .ci/reference.py: {name} -->\n"
         before, rest = text.split(begin)
@@ -163,7 +172,7 @@ def main() -> int:
         if sys.argv[1:] == ["--write"]:
             (ROOT / page).write_text(made, encoding="utf-8")
         elif made != text:
-            print(f"error: {page} is out of date: run `python3 .ci/reference.py --write`")
+            print(f"error: {page} is out of date ({name}): run `python3 .ci/reference.py --write`")
             status = 1
     return status
 

@@ -116,7 +116,8 @@ fn paths(value: &Value, at: &str, into: &mut BTreeSet<String>) {
 fn short(path: String) -> String {
     let spread = ["mean", "p50", "p95", "p99", "min", "max"]
         .iter()
-        .find_map(|end| path.strip_suffix(&format!(".{end}")));
+        .find_map(|end| path.strip_suffix(&format!(".{end}")))
+        .filter(|start| *start != "lateness[]"); // which is no spread, though it has `mean` and `max`
     spread.map_or(path.clone(), |start| format!("{start}.*"))
 }
 
