@@ -36,13 +36,14 @@ const MILLION: i64 = 1_000_000;
 #[serde(deny_unknown_fields, default)]
 #[non_exhaustive]
 pub struct Bandwidth {
-    /// The budget of all classes together.
+    /// How many bytes a second a robot may send in all *classes of messages* (see `fleet-zenoh/README.md#byte-budgets`)
+    /// together.
     pub total: Option<NonZeroU32>,
-    /// The budget of [`Class::Control`].
+    /// The same limit for the class [`Control`](Class::Control) alone.
     pub control: Option<NonZeroU32>,
-    /// The budget of [`Class::State`].
+    /// The same limit for the class [`State`](Class::State) alone.
     pub state: Option<NonZeroU32>,
-    /// The budget of [`Class::Bulk`].
+    /// The same limit for the class [`Bulk`](Class::Bulk) alone.
     pub bulk: Option<NonZeroU32>,
 }
 

@@ -16,18 +16,19 @@ use crate::place::Pose;
 #[derive(Clone, Copy, PartialEq, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct BatterySpec {
-    /// Energy of the full battery, in joules.
+    /// The energy of the full battery, in joules. This key must be given.
     pub capacity: f64,
-    /// Charge now, from 0 (empty) to 1 (full). The default in files is 1.
+    /// The present charge, from 0 (empty) to 1 (full). The default is 1.
     #[serde(default = "full")]
     pub level: f64,
-    /// Charge that no plan may use, from 0 to 1. It is kept for the wait at a charger, for detours, and for a safe stop.
+    /// The charge that no plan may use, even to *reach a charger* (see `docs/src/traffic.md#charging`). It is kept for the
+    /// wait at a charger, for detours, and for a safe stop. It goes from 0 to 1. The default is 0.
     #[serde(default)]
     pub reserve: f64,
-    /// Energy to move one metre, in joules.
+    /// The energy to move one metre, in joules. The default is 0.
     #[serde(default)]
     pub per_metre: f64,
-    /// Power that the robot uses while it is switched on, moving or not, in watts (joules a second).
+    /// The power that the robot uses while it is switched on, moving or not, in watts. The default is 0.
     #[serde(default)]
     pub per_second: f64,
 }

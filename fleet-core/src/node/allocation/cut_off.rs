@@ -36,11 +36,14 @@ const FOUND: usize = 1_024;
 #[serde(deny_unknown_fields, default)]
 #[non_exhaustive]
 pub struct CutOff {
-    /// Whether a group that is cut off shares out [best-effort](Assurance::BestEffort) tasks: those that it knows, and those
-    /// that its robots [submit](crate::Node::send_order) meanwhile. Each group may do the same task. Such tasks cannot be
-    /// [changed](crate::Turn::change_task) then.
+    /// Whether robots share out [best-effort](Assurance::BestEffort) tasks *while they are cut off* (see
+    /// `docs/src/alone.md#groups-that-are-cut-off`). The default is `false`.
+    ///
+    /// A group shares out the tasks that it knows, and those that its robots [submit](crate::Node::send_order) meanwhile.
+    /// Each group may do the same task. Such tasks cannot be [changed](crate::Turn::change_task) then.
     pub works: bool,
     /// Whether an idle robot drives back to where it last heard a majority, and from there to earlier such places.
+    /// The default is `false`.
     pub returns: bool,
 }
 
