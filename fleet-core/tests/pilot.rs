@@ -97,6 +97,17 @@ fn a_braking_robot_keeps_its_door() {
 }
 
 #[test]
+fn an_idle_robot_that_brakes_waits_for_nothing() {
+    let mut site = Site::new(config(), [Cart::at(0.0)]);
+    site.submit(task(1, &[9.0]));
+    site.until("it is on its way", |site| site.cart(0).x > 1.0);
+    site.cart_mut(0).brakes_for = Duration::from_secs(3);
+    site.chief_turn().cancel(TaskId::from_u128(1)).unwrap();
+    site.wait(2);
+    assert_eq!(site.robots[0].pilot.standstill(), None);
+}
+
+#[test]
 fn a_robot_that_rolls_into_a_bay_while_it_brakes_leaves_it() {
     let mut config = config();
     config.resources = vec![door()];

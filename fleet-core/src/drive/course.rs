@@ -22,6 +22,8 @@ pub(super) struct Course {
     /// The epoch of the resources that the robot holds for its way.
     grant: Option<u64>,
     lacks_path: bool,
+    /// Whether the robot has no goal, and the node has said that it may stay where it is.
+    may_stay: bool,
     /// How far the pose may be from the robot's lines, while it has a room.
     tolerance: Option<f64>,
     /// Where it is to stand for its goal.
@@ -66,6 +68,10 @@ impl Course {
 
     pub(super) const fn set_stale(&mut self, is_stale: bool) {
         self.is_stale = is_stale;
+    }
+
+    pub(super) const fn set_may_stay(&mut self, may_stay: bool) {
+        self.may_stay = may_stay;
     }
 
     pub(super) const fn has_spare_floor(&self) -> bool {
@@ -129,6 +135,8 @@ impl Course {
             (Stage::Wait(_), Some(Way::Resource(_))) => Some(Standstill::Resource),
             (Stage::Wait(_), Some(_)) => Some(Standstill::Traffic),
             (Stage::Wait(_), None) if self.lacks_path => Some(Standstill::Path),
+            // The executor only waits until the body has finished braking.
+            (Stage::Wait(_), None) if self.may_stay => None,
             (Stage::Wait(_), None) => Some(Standstill::Resource),
             (Stage::Blocked(_), _) => Some(Standstill::Blocked),
             (Stage::AtStop(why, _), _) => Some(why),

@@ -520,6 +520,7 @@ impl<B: Body> Executor<B> {
         let Some((reply, Some(answer))) = self.exchange(now, node, ask) else {
             return;
         };
+        self.course.set_may_stay(goal.is_none() && answer == Move::Direct);
         let (goal, machine) = (&self.goal, &mut self.machine);
         let next = match self.course.way() {
             Some(way) => self.trip.take_way(now, (way, &reply), goal, machine),
