@@ -1,5 +1,6 @@
 use std::fmt;
 
+use fleet_core::Invalid;
 use fleet_core::orders::Refusal;
 use fleet_site::{Wrong, names};
 
@@ -60,6 +61,20 @@ impl fmt::Debug for Error {
 impl From<String> for Error {
     fn from(text: String) -> Self {
         Error::new(ErrorKind::Other, text)
+    }
+}
+
+/// Lets you use `?` on the constructors of `fleet-core`, such as `Task::new`.
+///
+/// ```
+/// use fleet_zenoh::prelude::*;
+///
+/// let name = || -> Result<_, Error> { Ok(fleet_core::Action::new("")?) };
+/// assert_eq!(name().unwrap_err().kind(), ErrorKind::Refused);
+/// ```
+impl From<Invalid> for Error {
+    fn from(invalid: Invalid) -> Self {
+        Error::new(ErrorKind::Refused, invalid)
     }
 }
 

@@ -33,7 +33,9 @@ pub(super) fn event(name: &str, event: &Event) {
 /// Returns why the node with this `name` does not take part, and what to do.
 pub fn kept_out(name: &str, why: &Outside) -> String {
     let commands = match why {
-        Outside::NotFounded => ". See `fleetctl found` and `fleetctl recover`",
+        Outside::NotFounded => {
+            ". Use `fleetctl found` or `fleetctl recover`, or in Rust `Fleet::found` or `Fleet::recover`"
+        }
         _ => "",
     };
     let why = names::readable(&why.to_string());

@@ -197,7 +197,7 @@ impl<B: Body> Member<B> {
     ///
     /// # Errors
     /// If the node has ended by itself, the orchestrators' map lacks the robot's `site` or `level`, or the robot leaves with
-    /// something that the orchestrators have not noted.
+    /// something that the witnesses have not confirmed.
     pub fn end(mut self) -> Result<(), Error> {
         self.shut_down();
         let (is_clear, has_ended) = (self.is_clear(), self.node().is_stopped());
@@ -207,9 +207,9 @@ impl<B: Body> Member<B> {
             None if has_ended => Error::new(ErrorKind::Stopped, "the node has ended by itself"),
             None if is_clear => return Ok(()),
             None => {
-                let what =
-                    "stopped, but the orchestrators have not noted all: they wait for its leases to run out";
-                Error::new(ErrorKind::Late, format_args!("{}: {what}", self.name))
+                let what = "has stopped, but no majority of the witnesses has confirmed what it gave back or finished. \
+                            Nothing is lost: other robots get its tasks when its leases have run out";
+                Error::new(ErrorKind::Late, format_args!("{} {what}", self.name))
             }
         })
     }
