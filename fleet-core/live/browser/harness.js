@@ -83,6 +83,16 @@ async function open(url, settings = {}) {
   page.shows = (selector, hasText) => page.locator(selector, { hasText }).first().waitFor().catch(async (error) => {
     throw new Error(`${selector} does not show ${hasText}, but ${JSON.stringify(await page.locator(`${selector}, dialog[open]`).allTextContents())}`, { cause: error });
   });
+  // Notes each text that an element shows from now on, because a short-lived one may be gone before a busy test looks.
+  page.watch = async (selector) => {
+    const texts = await page.locator(selector).evaluateHandle((element) => {
+      const shown = [];
+      new MutationObserver(() => element.hidden || shown.push(element.textContent)).observe(element, { childList: true, characterData: true, subtree: true });
+      return shown;
+    });
+    const hasShown = async (text) => (await texts.jsonValue()).some((shown) => shown.includes(text));
+    return { hasShown, shows: (text) => until(`${selector} has shown ${text}`, () => hasShown(text)) };
+  };
   page.button = (name) => page.getByRole("button", { name, exact: true }).first();
   page.select = (what) => page.evaluate((hash) => { location.hash = hash; }, String(new URLSearchParams(what)));
   await page.goto(url);

@@ -10,7 +10,8 @@ const { file, finish, open, send, start, submit, until } = require("./harness");
 
 const ROWS = ["................@@", "................@@", "....@@@@@@@@....@@", "..................", "....@@@@@@@@....@@", "................@@", "................@@"];
 const PLACES = { shelf: [17.5, 3.5], aisle: [8.5, 3.5], pack: [0.5, 3.5], "park-1": [16.5, 3.5], "park-2": [8.5, 0.5] };
-const SETTINGS = 'on_loss_with_load = "ask"\ntiming.keep = 6\n[traffic]\nradius = 0.3\ntolerance = 0.1\nrobots = 2\nparking = ["park-1", "park-2"]';
+// The page shows a task as done only for `timing.keep`, so that must outlast a stall. The last test waits for it to pass.
+const SETTINGS = 'on_loss_with_load = "ask"\ntiming.keep = 20\n[traffic]\nradius = 0.3\ntolerance = 0.1\nrobots = 2\nparking = ["park-1", "park-2"]';
 // The slow robot faces the shelf, in a dead end. After its pick it takes minutes to turn, so it is still there when it dies.
 const ROBOTS = { slow: 'site = "park-1"\nturning_rate = 0.01\ncapacity = [1]', quick: 'site = "park-2"\nspeed = 10\ncapacity = [1]' };
 
@@ -47,6 +48,8 @@ function shift(viewport) {
   const isOfShift = (id) => !id.startsWith("check:") || id.startsWith("check:report:");
   const shownIds = async () => (await page.locator("#alerts > li").evaluateAll((all) => all.map(({ dataset }) => dataset.key))).filter(isOfShift);
   const noAlerts = () => until("no alert is left", async () => (await shownIds()).length === 0);
+  // On a busy machine a living robot may be silent for a moment, which is an incident of its own.
+  const onlyAlert = (id) => until(`${id} is the only alert`, async () => String(await shownIds()) === id);
   const isMapInSight = () => isInSight(page.locator("#map"));
 
   async function step(id, name, answer) {
@@ -121,26 +124,35 @@ function shift(viewport) {
   });
 
   test("a dead robot with a load is one incident, whose steps lead to the task done by another", async () => {
+    // The other robot must stay far from the shelf, or the halt would cover it too. Left to itself, it might park beside the shelf.
+    await submit(page, { task: "away", robot: "quick", stops: "park-2", load: "" });
+    await page.shows("#inspector", /^away.*Done/);
     await order("drain", { robots: ["quick"] });
     await submit(page, { task: "4711", robot: "", stops: "shelf\npack", load: "1" });
     await page.shows("#inspector", /Robotslow.*Stop 1shelf · picks up 1 · done/);
     await page.select({ robot: "slow" });
     await page.shows("#inspector", /Carries1 for 4711Capacity1Top speed1.0 m\/s/);
     await site.robots.slow.end("SIGKILL");
+    // The story below has this event. Before it, the shelf counts as reachable, and the other robot would set out for it.
+    await until("the load counts as stranded", async () => (await (await fetch(`${site.url}/v1/history?task=4711`)).text()).includes('"stranded"'));
+    await page.shows("#alerts", "wait for a person: 4711");
     await order("drain", { robots: ["quick"], undo: true });
     await order("submit", { tasks: [{ id: "next", stops: [{ site: "shelf" }] }] });
     const id = "robot:slow";
     for (const text of ["Silent robots: slow", "slow carries the load of 4711 (1)", "wait for a person: 4711", "can reach these tasks: next", "reports have stopped: slow"]) {
       await page.shows(`#alerts > [data-key="${id}"]`, text);
     }
-    assert.deepEqual(await shownIds(), [id]);
+    await onlyAlert(id);
     const buttons = incident(id).locator(".steps button");
     assert.deepEqual(await buttons.allTextContents(), ["Halt nearby robots", "Show", "Clear load", "Delivered by hand", "Release its area", "Reopen", "Cancel", "Retire"]);
     assert.ok(await stepButton(id, "Clear load").isDisabled(), "the halt comes first");
     await page.shows("#site-state", "Critical. Silent robots: slow. It holds up 1 of 2 robots and 2 of 2 tasks.");
     assert.ok(await stepButton(id, "Reopen").isDisabled(), "the load comes off first");
 
-    const incidents = (await (await fetch(`${site.url}/v1/alerts`)).json()).incidents.filter((one) => isOfShift(one.id));
+    const incidents = await until("the API lists one incident", async () => {
+      const listed = (await (await fetch(`${site.url}/v1/alerts`)).json()).incidents.filter((one) => isOfShift(one.id));
+      return listed.length === 1 && listed;
+    });
     assert.deepEqual(incidents.map((one) => [one.id, one.alerts[0].subjects, one.alerts.length]), [[id, ["slow"], 5]]);
     assert.deepEqual(incidents[0].steps[2].orders[0], { verb: "clear", body: { robot: "slow", task: "4711" } });
 
@@ -155,8 +167,6 @@ function shift(viewport) {
 
     await stepButton(id, "Acknowledge").click();
     await page.shows("#alerts-title", ", 1 acknowledged");
-    // The story below has this event, which comes only after some heartbeats.
-    await until("the load counts as stranded", async () => (await (await fetch(`${site.url}/v1/history?task=4711`)).text()).includes('"stranded"'));
     await stepButton(id, "Halt nearby robots").click();
     await step(id, "Clear load", "Clear the load");
     await step(id, "Release its area", "It is off the floor");
@@ -168,7 +178,7 @@ function shift(viewport) {
     await page.shows("#inspector", /^4711.*until people open around-slow/);
     const { robots: [[, [x]]] } = JSON.parse((await send(`${site.url}/api/view`, "fleet")).text);
     assert.ok(x < PLACES.shelf[0] - 3, `quick is at x = ${x}`);
-    assert.deepEqual(await shownIds(), [id]);
+    await onlyAlert(id);
     assert.deepEqual(await buttons.allTextContents(), ["End the halt"]);
     await step(id, "End the halt", "Let them move");
     await page.shows("#inspector", /^4711.*Done.*Robotquick/);
@@ -204,8 +214,9 @@ function shift(viewport) {
     await stepButton("robot:quick", "Send load to…").click();
     await page.getByLabel("Or to the place").selectOption("aisle");
     await shoot("unload");
+    const toast = await page.watch("#toast");
     await page.button("Send the load").click();
-    await page.shows("#toast", "quick takes the load to aisle");
+    await toast.shows("quick takes the load to aisle");
     await noAlerts();
   });
 
