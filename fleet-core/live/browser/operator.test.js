@@ -4,7 +4,7 @@ const assert = require("node:assert/strict");
 const fs = require("node:fs");
 const { after, before, test } = require("node:test");
 const { RESOURCES, startFleet, writeBuilding } = require("./building");
-const { file, finish, fleetctl, open, sleep, start, submit, until } = require("./harness");
+const { file, finish, fleetctl, open, send, sleep, start, submit, until } = require("./harness");
 
 const LONG = "humanoid-line-a-07";
 let site, traffic, page;
@@ -72,8 +72,9 @@ test("a place is put on the map, and a task goes there", async () => {
   await page.button("Add the place").click();
   await page.shows("#place-error", /^A name has .*letters/);
   await page.fill("[name=place]", "desk");
+  const toast = await page.watch("#toast");
   await page.button("Add the place").click();
-  await page.shows("#toast", "desk is added");
+  await toast.shows("desk is added");
   assert.match(site.ctl("settings", "get"), /desk.*mezzanine/);
   await submit(page, { task: "mail", robot: LONG, stops: "store\ndesk", service: "600" });
   await page.button("Tasks").click();
@@ -168,7 +169,10 @@ test("the load and the place of a lost robot are freed", async () => {
   await submit(page, { task: "pallet", robot: "mule", stops: "truck\npacking", load: "5", service: "600" });
   await page.shows("#inspector .chip", "Running");
   await page.shows("#resources [data-key=bay]", "Held by mule");
-  assert.equal(await page.button("Release bay").count(), 0);
+  // The task runs and holds the bay while the mule still drives, but only its work at the stop puts a load at stake.
+  await until("the mule picks up", async () => JSON.parse((await send(`${site.url}/api/view`, "fleet")).text).conditions?.mule?.[0] === "working");
+  // A robot that is silent for a moment has this button for that moment.
+  await until("the bay of a living robot cannot be released", async () => await page.button("Release bay").count() === 0);
   await site.robots.mule.end("SIGKILL");
   await page.shows("#alerts", /mule (carries|may carry) the load of pallet \(5\)/);
   // Without traffic control, only a halt of the whole site keeps the other robots away.
@@ -191,8 +195,9 @@ test("a robot that starts at another place is one incident, until its pose is co
   await tab.shows("#alerts", "Robots whose pose is in doubt: tug");
   await tab.shows("#traffic", "tug may be at");
   await tab.button("Halt nearby robots").click();
+  const toast = await tab.watch("#toast");
   await confirm(tab, "Confirm pose", "Yes, I have looked");
-  await tab.shows("#toast", "Confirm pose tug: accepted");
+  await toast.shows("Confirm pose tug: accepted");
   await until("the doubt has ended", () => !/cannot have reached|also taken/.test(traffic.ctl("traffic")));
   await confirm(tab, "End the halt", "Let them move");
   await tab.locator("#halts-panel").waitFor({ state: "hidden" });
@@ -218,12 +223,14 @@ test("closed floor is opened, and the floor of a lost robot is freed", async () 
   await until("the robot holds floor", () => /grants have started.*tug/s.test(traffic.ctl("traffic")));
   traffic.ctl("traffic", "close", "spill", "24,7", "26,10");
   await traffic.robots.tug.end("SIGKILL");
+  const toast = await tab.watch("#toast");
   await confirm(tab, "Open", "Open it");
-  await tab.shows("#toast", "Open spill: accepted");
+  await toast.shows("Open spill: accepted");
+  const refusal = tab.locator("dialog[open]", { hasText: "may still move" });
   await until("the robot counts as lost", async () => {
     await tab.locator("#inspector").getByText("Release its area").click();
     await tab.button("It is off the floor").click();
-    await tab.shows("#toast, dialog[open]", /tug: accepted|may still move/);
+    await until("the fleet accepts or refuses", async () => await toast.hasShown("tug: accepted") || refusal.isVisible());
     if (!await tab.isVisible("#confirm")) return true;
     await tab.button("Go back").click();
   });

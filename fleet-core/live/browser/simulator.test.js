@@ -152,8 +152,9 @@ test("a client that stops in the middle of a request is disconnected", () => unt
 test("the page says when the server is gone, and reconnects", async () => {
   assert.equal(await simulator.end("SIGINT"), 0);
   await page.shows("#outage", /as it was \d+ s ago/);
+  const toast = await page.watch("#toast");
   start("simulate", "--live", "--http", new URL(url).port);
-  await page.shows("#toast", "Reconnected");
+  await toast.shows("Reconnected");
   await page.shows("h1", "warehouse");
 });
 

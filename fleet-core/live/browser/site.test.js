@@ -92,13 +92,19 @@ test("only valid tokens and certificates of people get in", async () => {
       assert.match(text, why);
     }
   }
-  assert.equal((await api("view", "fleet", null, certificate("screen"))).status, 200);
+  // The server gives up on a view if its node is busy for two seconds.
+  await until("an observer's certificate gets in", async () => (await api("view", "fleet", null, certificate("screen"))).status === 200);
   assert.throws(() => token("robot-1"), /operators and observers/);
   await audited("unknown", "page", false);
 });
 
 test("a follower takes orders, and shows the leader's auction and the robot's schedule", async () => {
-  await page.shows("#facts", "orchestrator-1 leads · through orchestrator-2");
+  await until("the page shows the leader through a follower", async () => {
+    const facts = await page.textContent("#facts");
+    // One slow answer makes the page change its server, and only a reload brings it back.
+    if (/through orchestrator-[13]/.test(facts)) await page.reload();
+    return facts.includes("orchestrator-1 leads · through orchestrator-2");
+  });
   await submit(page, { task: "mail", stops: "dok" });
   await page.shows("#form-error", "the map has no place 'dok'");
   await submit(page, { task: "mail", stops: "Büro\n-3, 1, upper", service: "900", note: "<img src=x>" });
@@ -165,8 +171,12 @@ test("the page and the health check use a renewed certificate without a restart"
 });
 
 test("a token that was in use ends when it expires, or when its certificate is revoked", async () => {
-  const [short, revoked] = [token("anna", "--hours", "0.002"), token("screen")];
-  for (const bearer of [short, revoked]) assert.equal((await api("view", "fleet", bearer)).status, 200);
+  // On a busy machine a short token may expire before its first use, so each try takes a new one.
+  const used = (...args) => until(`a token of ${args[0]} gets in`, async () => {
+    const bearer = token(...args);
+    return (await api("view", "fleet", bearer)).status === 200 && bearer;
+  });
+  const [revoked, short] = [await used("screen"), await used("anna", "--hours", "0.002")];
   fleetctl("certs", "revoke", "observer", "screen");
   fleetctl("--config", "fleet.toml", "--certs", "certs/anna", "certs", "publish");
   for (const [bearer, why] of [[revoked, "is revoked"], [short, "token has expired"]]) {
@@ -187,10 +197,12 @@ test("the leader that serves the page is killed, and the page is live within 3 s
 });
 
 test("the page leaves an orchestrator that hangs, and an open page delays no shutdown", async () => {
-  await page.shows("#facts", "through orchestrator-2");
-  orchestrators[1].kill("SIGSTOP");
-  await page.shows("#facts", "through orchestrator-3");
+  // One slow answer makes the page change its server, so it may be with either of the two.
+  const [, serving] = await until("the page has a living server", async () => (await page.textContent("#facts")).match(/through orchestrator-([23])/));
+  const [hanging, other] = serving === "2" ? [1, 2] : [2, 1];
+  orchestrators[hanging].kill("SIGSTOP");
+  await page.shows("#facts", `through ${ORCHESTRATORS[other]}`);
   await page.shows("#alerts", "no majority");
-  await orchestrators[1].end("SIGKILL");
-  assert.equal(await orchestrators[2].end("SIGTERM"), 0);
+  await orchestrators[hanging].end("SIGKILL");
+  assert.equal(await orchestrators[other].end("SIGTERM"), 0);
 });

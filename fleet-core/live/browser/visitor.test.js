@@ -69,6 +69,8 @@ test("a loaded robot is killed in the door, and no robot moves near it while a p
   await page.select({ robot: "cart" });
   await page.shows("#inspector", "Carries4 for crate");
   await confirm("Kill", "Kill it");
+  // Until then the door counts as passable, so a tug could get one of these tasks and drive towards it.
+  await until("the cart counts as lost", async () => (await view("fleet")).events.some(({ name, text }) => name === "cart" && text.includes("counts as lost")));
   await order("submit", { tasks: ["east-1", "east-2", "east-3"].map((id, k) => ({ id, stops: [{ x: 30.5, y: 3.5 + 3 * k }] })) });
   await page.shows("#site-state", "Critical. Silent robots: cart");
   await shoot("door-details");
@@ -104,9 +106,14 @@ test("a loaded robot is killed in the door, and no robot moves near it while a p
 });
 
 test("the leader is killed, and the fleet recovers", async () => {
-  await page.locator("#witnesses").getByText("Kill").click();
-  await page.button("Kill it").click();
-  await page.shows("#outage", "No connection");
+  const outage = await page.watch("#outage");
+  // The orchestrator is back after two real seconds, and a busy browser may not ask within that time.
+  await until("the page has told of the outage", async () => {
+    await page.locator("#witnesses").getByText("Kill").click();
+    await Promise.all([page.waitForResponse("**/v1/orders/kill"), page.button("Kill it").click()]);
+    await until("the orchestrator is back", async () => (await send(`${url}/api/view`, "fleet")).status === 200);
+    return outage.hasShown("No connection");
+  });
   await page.shows("#facts", /orchestrator\S* leads/);
   await page.locator("#outage").waitFor({ state: "hidden" });
   await submit(page, { task: "after", stops: "30.5, 11.5" });
