@@ -207,8 +207,8 @@ impl<B: Body> Member<B> {
             None if has_ended => Error::new(ErrorKind::Stopped, "the node has ended by itself"),
             None if is_clear => return Ok(()),
             None => {
-                let what = "has stopped, but no majority of the witnesses has confirmed what it gave back or finished. \
-                            Nothing is lost: other robots get its tasks when its leases have run out";
+                let what = "has stopped before a majority of the witnesses confirmed that it has no tasks left. \
+                            Its tasks wait until its leases run out, and a task that it has just finished may be done again";
                 Error::new(ErrorKind::Late, format_args!("{} {what}", self.name))
             }
         })
