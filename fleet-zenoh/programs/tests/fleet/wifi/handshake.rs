@@ -118,8 +118,12 @@ fn such_links_are_replaced_between_machines() {
             certs.unwrap_or_default(),
         );
     }
-    for protocol in ["tcp", "tls"] {
-        let Some(site) = super::site(("shake", protocol), 0, "", |_, robot| robot) else {
+    for protocol in super::protocols() {
+        if protocol.contains("quic") {
+            println!("left out: half-dead {protocol} links: discovery lets no attempt run out");
+            continue;
+        }
+        let Some(site) = super::site(("shake", &protocol), 0, "", |_, robot| robot) else {
             return;
         };
         let mut clients = site.network.in_the_middle(&std::env::current_exe().unwrap());
