@@ -222,6 +222,11 @@ impl Network {
 
 impl Drop for Network {
     fn drop(&mut self) {
+        // `dpipe` leads a process group of its own, whose other members would outlive it.
+        for filter in self.filters.values() {
+            let group = format!("-{}", filter.0.id());
+            let _ = Command::new("kill").args(["--", &group]).output();
+        }
         for k in 1..=self.machines {
             let _ = Command::new("ip")
                 .args(["netns", "delete", &self.machine(k)])
