@@ -6,7 +6,7 @@ const { once } = require("node:events");
 const fs = require("node:fs");
 const net = require("node:net");
 const { parseArgs } = require("node:util");
-const { file, finish, freePorts, open, program, send, sleep, start, startCommand, until, writeSettings } = require("./harness");
+const { file, finish, freePorts, open, program, send, sleep, start, startCommand, until, view, writeSettings } = require("./harness");
 
 const rounds = Number(parseArgs({ options: { rounds: { type: "string", default: "5" } } }).values.rounds);
 const TARGET = 3;
@@ -77,7 +77,7 @@ async function startFleet() {
 async function winner() {
   const id = `task-${tasks += 1}`;
   await send(`${url}/api/order/submit`, { tasks: [{ id, needs: ["gpu"], stops: [{ x: 0, y: 0 }] }] });
-  const robot = await until(`${id} has a robot`, async () => JSON.parse((await send(`${url}/api/view`, { task: id })).text)?.robot);
+  const robot = await until(`${id} has a robot`, async () => (await view(url, { task: id }))?.robot);
   await send(`${url}/api/order/cancel`, { tasks: [id] });
   return robot;
 }

@@ -114,10 +114,13 @@ async function send(url, body, headers = {}, tls = {}) {
   return { status: response.statusCode, text: Buffer.concat(await response.toArray()).toString() };
 }
 
+// What the server at `url` answers to a query of the page.
+const view = async (url, query) => JSON.parse((await send(`${url}/api/view`, query)).text);
+
 async function finish() {
   await (await browser)?.close();
   await Promise.all(children.map((child) => child.end("SIGKILL")));
   assert.deepEqual(pageErrors, []);
 }
 
-module.exports = { file, finish, fleetctl, freePorts, open, program, send, simulate, sleep, start, startCommand, submit, until, writeSettings };
+module.exports = { file, finish, fleetctl, freePorts, open, program, send, simulate, sleep, start, startCommand, submit, until, view, writeSettings };

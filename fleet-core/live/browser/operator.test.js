@@ -4,7 +4,7 @@ const assert = require("node:assert/strict");
 const fs = require("node:fs");
 const { after, before, test } = require("node:test");
 const { RESOURCES, startFleet, writeBuilding } = require("./building");
-const { file, finish, fleetctl, open, send, sleep, start, submit, until } = require("./harness");
+const { file, finish, fleetctl, open, sleep, start, submit, until, view } = require("./harness");
 
 const LONG = "humanoid-line-a-07";
 let site, traffic, page;
@@ -170,7 +170,7 @@ test("the load and the place of a lost robot are freed", async () => {
   await page.shows("#inspector .chip", "Running");
   await page.shows("#resources [data-key=bay]", "Held by mule");
   // The task runs and holds the bay while the mule still drives, but only its work at the stop puts a load at stake.
-  await until("the mule picks up", async () => JSON.parse((await send(`${site.url}/api/view`, "fleet")).text).conditions?.mule?.[0] === "working");
+  await until("the mule picks up", async () => (await view(site.url, "fleet")).conditions?.mule?.[0] === "working");
   // A robot that is silent for a moment has this button for that moment.
   await until("the bay of a living robot cannot be released", async () => await page.button("Release bay").count() === 0);
   await site.robots.mule.end("SIGKILL");

@@ -4,13 +4,13 @@ const fs = require("node:fs");
 const path = require("node:path");
 const { once } = require("node:events");
 const { RESOURCES, startFleet, writeBuilding } = require("./building");
-const { file, finish, freePorts, open, send, simulate, sleep, start, startCommand } = require("./harness");
+const { file, finish, freePorts, open, send, simulate, sleep, start, startCommand, view } = require("./harness");
 
 const ROOT = path.resolve(__dirname, "../../..");
 const image = (name) => path.join(ROOT, "docs/src/images", name);
 
 async function reach(url, time) {
-  while (JSON.parse((await send(`${url}/api/view`, "fleet")).text).now < time) await sleep(300);
+  while ((await view(url, "fleet")).now < time) await sleep(300);
 }
 
 // Playwright has no WebP, which needs a third of the bytes.

@@ -6,7 +6,7 @@ const path = require("node:path");
 const { after, before, describe, test } = require("node:test");
 const axe = require("axe-core");
 const { startFleet } = require("./building");
-const { file, finish, open, send, start, submit, until } = require("./harness");
+const { file, finish, open, send, start, submit, until, view } = require("./harness");
 
 const ROWS = ["................@@", "................@@", "....@@@@@@@@....@@", "..................", "....@@@@@@@@....@@", "................@@", "................@@"];
 const PLACES = { shelf: [17.5, 3.5], aisle: [8.5, 3.5], pack: [0.5, 3.5], "park-1": [16.5, 3.5], "park-2": [8.5, 0.5] };
@@ -133,7 +133,7 @@ function shift(viewport) {
     await page.select({ robot: "slow" });
     await page.shows("#inspector", /Carries1 for 4711Capacity1Top speed1.0 m\/s/);
     await site.robots.slow.end("SIGKILL");
-    // The story below has this event. Before it, the shelf counts as reachable, and the other robot would set out for it.
+    // The story below has this event. Before it, the other robot might still set out for the shelf.
     await until("the load counts as stranded", async () => (await (await fetch(`${site.url}/v1/history?task=4711`)).text()).includes('"stranded"'));
     await page.shows("#alerts", "wait for a person: 4711");
     await order("drain", { robots: ["quick"], undo: true });
@@ -176,7 +176,7 @@ function shift(viewport) {
 
     // The shelf is free now, and the other robot has two tasks there. It must wait for the person all the same.
     await page.shows("#inspector", /^4711.*until people open around-slow/);
-    const { robots: [[, [x]]] } = JSON.parse((await send(`${site.url}/api/view`, "fleet")).text);
+    const { robots: [[, [x]]] } = await view(site.url, "fleet");
     assert.ok(x < PLACES.shelf[0] - 3, `quick is at x = ${x}`);
     await onlyAlert(id);
     assert.deepEqual(await buttons.allTextContents(), ["End the halt"]);

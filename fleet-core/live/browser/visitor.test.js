@@ -4,7 +4,7 @@ const assert = require("node:assert/strict");
 const fs = require("node:fs");
 const path = require("node:path");
 const { after, before, test } = require("node:test");
-const { file, finish, open, send, simulate, submit, until } = require("./harness");
+const { file, finish, open, send, simulate, submit, until, view } = require("./harness");
 
 // A wall with one door parts the hall. The cart picks up its load in that door, and works there until it is killed.
 const ROWS = Array.from({ length: 15 }, (_, y) => `${".".repeat(20)}${y === 7 ? "." : "@"}${".".repeat(20)}`);
@@ -16,7 +16,6 @@ task = [{ name = "first", robot = "cart", stops = [[19, 7]] }]
 let url, page;
 
 const shoot = (name) => process.env.FLEET_SHOTS && page.screenshot({ path: path.join(process.env.FLEET_SHOTS, `${name}.png`) });
-const view = async (query) => JSON.parse((await send(`${url}/api/view`, query)).text);
 const order = async (verb, body) => assert.equal((await send(`${url}/v1/orders/${verb}`, body)).status, 200);
 
 async function confirm(button, answer) {
@@ -53,7 +52,7 @@ test("the bids for an urgent task show metres, time and urgency", async () => {
   await page.select({ task: "rush" });
   await page.shows("#inspector .why", /tug-2 won with [\d.]+ points: [\d.]+ m to drive \([\d.]+\), done after [\d.]+ s \([\d.]+\), urgency \([\d.]+\); next best tug-1/);
   // The robot drives at 1 m/s, so the bid's seconds must be its metres.
-  const [metres, seconds] = (await view({ task: "rush" })).auction.parts[0].map(({ words }) => Number(words.match(/[\d.]+/)));
+  const [metres, seconds] = (await view(url, { task: "rush" })).auction.parts[0].map(({ words }) => Number(words.match(/[\d.]+/)));
   assert.ok(Math.abs(metres - 4) < 0.5 && seconds >= metres && seconds < 2 * metres, `${metres} m in ${seconds} s`);
 });
 
@@ -70,7 +69,7 @@ test("a loaded robot is killed in the door, and no robot moves near it while a p
   await page.shows("#inspector", "Carries4 for crate");
   await confirm("Kill", "Kill it");
   // Until then the door counts as passable, so a tug could get one of these tasks and drive towards it.
-  await until("the cart counts as lost", async () => (await view("fleet")).events.some(({ name, text }) => name === "cart" && text.includes("counts as lost")));
+  await until("the cart counts as lost", async () => (await view(url, "fleet")).events.some(({ name, text }) => name === "cart" && text.includes("counts as lost")));
   await order("submit", { tasks: ["east-1", "east-2", "east-3"].map((id, k) => ({ id, stops: [{ x: 30.5, y: 3.5 + 3 * k }] })) });
   await page.shows("#site-state", "Critical. Silent robots: cart");
   await shoot("door-details");
@@ -85,7 +84,7 @@ test("a loaded robot is killed in the door, and no robot moves near it while a p
 
   await page.button("Halt nearby robots").click();
   await page.shows("#halts", "cart, tug-1: a person works at cart");
-  const positions = async () => (await view("fleet")).robots.filter(([name]) => name !== "cart").map(([, at]) => at);
+  const positions = async () => (await view(url, "fleet")).robots.filter(([name]) => name !== "cart").map(([, at]) => at);
   await page.shows("#alerts button:enabled", "Clear load");
   const [halted] = await positions();
   await confirm("Clear load", "Clear the load");
@@ -93,16 +92,16 @@ test("a loaded robot is killed in the door, and no robot moves near it while a p
   await confirm("Cancel", "Cancel the task");
   await confirm("Retire", "Retire it");
   await page.shows("#figures", "Robots2 of 2");
-  const { now } = await view("fleet");
+  const { now } = await view(url, "fleet");
   await until("the other robots have had the time to come", async () => {
     const [near, [x, y]] = await positions();
     assert.deepEqual(near, halted);
     assert.ok(Math.abs(x - 20.5) > 3 || Math.abs(y - 7.5) > 3, `tug-2 is at ${x}, ${y}`);
-    return (await view("fleet")).now > now + 30;
+    return (await view(url, "fleet")).now > now + 30;
   });
   await confirm("End the halt", "Let them move");
   await page.shows("#alerts-title", "No alerts");
-  await until("the tasks behind the door are done", async () => (await view("fleet")).active === 0);
+  await until("the tasks behind the door are done", async () => (await view(url, "fleet")).active === 0);
 });
 
 test("the leader is killed, and the fleet recovers", async () => {
