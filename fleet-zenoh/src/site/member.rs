@@ -208,7 +208,8 @@ impl<B: Body> Member<B> {
             None if is_clear => return Ok(()),
             None => {
                 let what = "has stopped before a majority of the witnesses confirmed that it has no tasks left. \
-                            Its tasks wait until its leases run out, and a task that it has just finished may be done again";
+                            Its tasks go to other robots when its leases run out, so a task that it has just finished may be done again. \
+                            But if its body does not stop by itself, a task that it has begun waits until the robot returns, or until a person reopens the task";
                 Error::new(ErrorKind::Late, format_args!("{} {what}", self.name))
             }
         })
