@@ -298,3 +298,20 @@ fn a_mutex_group_is_named() {
     fs::write(folder.join("site.toml"), keys).unwrap();
     assert_costliest(&figures(&folder, ""), "passage", "mutex group at (20.0, 20.0)");
 }
+
+#[test]
+fn a_load_that_a_partition_strands_is_counted_until_a_person_clears_it() {
+    let keys = "duration = 120\nopen_floor = { width = 60, height = 8 }
+        robots = [{ name = 'cart', at = [{ x = 2, y = 2 }, { x = 2, y = 7 }], capacity = [1] }]
+        task = [{ stops = [{ x = 3, y = 2 }, { x = 50, y = 2 }], load = [1] }]
+        partition = [{ from = 10, until = 40, robots = ['cart-1'] }]";
+    let folder = folder("figures-stranded");
+    for (rescue, loads) in [("", 1), ("rescue = 15", 0)] {
+        fs::write(folder.join("site.toml"), format!("{rescue}\n{keys}")).unwrap();
+        let json = summary(&folder, "site.toml");
+        assert_eq!([&json["tasks"]["done"], &json["stranded_loads"]], [1, loads]);
+        let text = simulate(&folder, "site.toml").out;
+        assert_eq!(text.contains("Stranded loads: 1."), loads == 1, "{text}");
+        assert_eq!(text.contains("`rescue`"), loads == 1, "{text}");
+    }
+}

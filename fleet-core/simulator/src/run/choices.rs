@@ -342,11 +342,11 @@ pub struct Settings {
     pub strategy: String,
     /// The name of the algorithm that gave tasks to robots.
     pub algorithm: String,
-    /// The algorithm by its [first name](first_name), which is `auction` or `plan`.
+    /// The [older, shorter name](first_name) of the algorithm, which is `auction` or `plan`.
     pub allocator: String,
     /// The name of the priority scheme.
     pub priority: String,
-    /// The priority scheme by its [first name](first_name), which is `ageing`, `classes` or `due`.
+    /// The [older, shorter name](first_name) of the priority scheme, which is `ageing`, `classes` or `due`.
     pub urgency: String,
     /// The objective: the name of a preset, or weights.
     pub objective: String,

@@ -24,6 +24,7 @@ pub(super) struct Output<'a> {
     pub(super) rollout: Option<RolloutSummary>,
     pub(super) traffic: TrafficSummary,
     pub(super) longest_pause: Option<LongestPause>,
+    pub(super) stranded_loads: usize,
 }
 
 impl Output<'_> {
@@ -47,6 +48,9 @@ impl Output<'_> {
             /// The number of unserved tasks for which no robot's *battery* (see `docs/src/traffic.md#charging`) is
             /// large enough.
             out_of_range: usize,
+            /// The number of *stranded loads* (see `docs/src/live.md#recover-a-stranded-load`) that robots still
+            /// carry at the end of the run.
+            stranded_loads: usize,
             #[serde(skip_serializing_if = "<[_]>::is_empty")]
             resources: &'a [ResourceFigures],
             #[serde(skip_serializing_if = "Option::is_none")]
@@ -61,6 +65,7 @@ impl Output<'_> {
             figures: &self.figures,
             ran_empty: self.results.ran_empty.unwrap_or(0),
             out_of_range: self.results.out_of_range,
+            stranded_loads: self.stranded_loads,
             resources: &self.resources,
             rollout: self.rollout.as_ref(),
             traffic: &self.traffic,
@@ -85,8 +90,15 @@ impl Output<'_> {
             "none" => String::new(),
             pattern => format!("{pattern} pattern\n"),
         };
+        let stranded = match self.stranded_loads {
+            0 => String::new(),
+            count => format!(
+                "Stranded loads: {count}. Such a load takes up room on its robot until a person clears it. \
+                 A scenario's `rescue` says how often a person comes.\n"
+            ),
+        };
         format!(
-            "{}, seed {}: {} robots, {} simulated in {:.2} s\n{pattern}{} strategy, {}, {}, {} objective\n{}\n{}",
+            "{}, seed {}: {} robots, {} simulated in {:.2} s\n{pattern}{} strategy, {}, {}, {} objective\n{}\n{stranded}{}",
             summary.scenario,
             summary.seed,
             summary.robots,

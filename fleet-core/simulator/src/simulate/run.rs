@@ -21,6 +21,7 @@ use super::pause::LongestPause;
 use super::rollout::RolloutSummary;
 use super::traffic::TrafficSummary;
 use super::watch::{StatusBar, Watcher};
+use super::witness::first_witness;
 use crate::program::errln;
 use crate::report::{self, MapPicture, Report, Rooms};
 use crate::run::{self, Choices, Recorder, Summary};
@@ -259,6 +260,7 @@ impl Run {
             rollout: self.updates.as_ref().map(RolloutSummary::new),
             traffic: self.traffic(input),
             longest_pause: LongestPause::of(&self.sim, &input.scenario),
+            stranded_loads: first_witness(&self.sim).map_or(0, |leader| leader.stranded_loads().len()),
         }
     }
 
