@@ -110,6 +110,9 @@ pub struct Status {
     /// Those of them that it does not hear. While they are the majority, the status may be out of date.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub misses: Vec<String>,
+    /// The other orchestrators that this orchestrator does not hear. An observer lists the witnesses in `misses` instead.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub silent_orchestrators: Vec<String>,
     /// What is wrong with the disks of programs, by their names.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub disks: BTreeMap<String, String>,
@@ -168,6 +171,10 @@ impl Status {
                 .filter_map(observed)
                 .collect(),
             misses: node.silent_witnesses().filter_map(observed).collect(),
+            silent_orchestrators: match node.is_observer() {
+                true => Vec::new(),
+                false => node.silent_witnesses().map(names::node).collect(),
+            },
             journal_fails: node.journal_fails(),
             left_behind: node.left_behind().map(names::node).collect(),
             foreign_folders: node.strangers().map(ForeignFolder::of).collect(),

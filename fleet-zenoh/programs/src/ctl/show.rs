@@ -211,8 +211,13 @@ pub(super) fn status(statuses: &[Received<Status>], json: bool) -> Result<(), Fa
             status.boot.to_string(),
         ]
     };
-    // Answers arrive in any order.
     let mut rows: Vec<_> = statuses.iter().map(row).collect();
+    for name in &best.silent_orchestrators {
+        if statuses.iter().all(|status| status.orchestrator != *name) {
+            rows.push(vec![name.clone(), "silent".to_owned(), none()]);
+        }
+    }
+    // Answers arrive in any order.
     rows.sort();
     table(&["orchestrator", "is", "start"], rows.into_iter());
     for why in statuses.iter().filter_map(|status| status.kept_out.as_ref()) {

@@ -69,6 +69,19 @@ fn without_a_majority_the_silent_orchestrators_are_named_and_a_retry_makes_no_ne
 }
 
 #[test]
+fn the_status_has_a_row_for_each_silent_orchestrator() {
+    let (file, _first) = one_of_three("silent-rows", "");
+    until_ok("o2 and o3 are silent", || {
+        let printed = out(&ctl(&file, &["status"]).output().unwrap());
+        let words = printed.split_whitespace().collect::<Vec<_>>().join(" ");
+        words
+            .contains(" 1 o2 silent - o3 silent - ROBOT")
+            .then_some(())
+            .ok_or(printed)
+    });
+}
+
+#[test]
 fn of_three_tasks_with_one_id_one_is_accepted_when_all_orchestrators_are_back() {
     let folder = folder("same-id");
     let (endpoints, text) = three_orchestrators("same-id", &folder);
