@@ -11,13 +11,17 @@ use super::{map, robot_name, traffic};
 pub(super) const WATCHDOG_ASSUMED: &str = "the body counts as having a watchdog only by default: implement \
     `stops_by_itself`, and return `true` only if it stops when this program dies";
 
-/// Logs what people must know to get a robot into its fleet.
+/// Logs what people must know to get a robot into its fleet, and to keep it there.
 pub(super) fn event(name: &str, event: &Event) {
     match event {
         Event::Joined { heard, .. } if heard.is_empty() => warn!(
-            "{name}: no orchestrator has answered yet: check the name of the fleet and link.connect, and that their access.json lists this robot"
+            "{name}: no orchestrator has answered yet: check that they run, that the name of the fleet and link.connect or link.seeds are right, and that their access.json lists this robot"
         ),
         Event::Joined { boot, .. } => info!("{name} takes part in the fleet, start {boot}"),
+        Event::Majority(false) => warn!(
+            "{name} does not hear a majority of the witnesses, so it cannot renew its leases: check its link, and that the orchestrators or the other robots run"
+        ),
+        Event::Majority(true) => info!("{name} hears a majority of the witnesses again"),
         Event::KeptOut(why) if !map::is_about_map(event) => error!("{}", kept_out(name, why)),
         Event::RobotRefused(robot) => {
             error!("{}", traffic::refused(&robot_name(*robot)));

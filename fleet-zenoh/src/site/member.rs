@@ -209,7 +209,8 @@ impl<B: Body> Member<B> {
             None => {
                 let what = "has stopped before a majority of the witnesses confirmed that it has no tasks left. \
                             Its tasks go to other robots when its leases run out, so a task that it has just finished may be done again. \
-                            But if its body does not stop by itself, a task that it has begun waits until the robot returns, or until a person reopens the task";
+                            But an exclusive task that it has started to work on waits for the robot or for a person, \
+                            if the body does not stop by itself or the task has on_loss = ask";
                 Error::new(ErrorKind::Late, format_args!("{} {what}", self.name))
             }
         })

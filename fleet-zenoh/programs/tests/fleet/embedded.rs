@@ -183,6 +183,29 @@ fn the_robot_of_the_manual_joins_gets_the_map_and_waits_at_a_held_door() {
     site.until_robot_says("to --key-file or FLEET_KEY"); // the journal is encrypted
 }
 
+#[test]
+fn the_robot_of_the_manual_says_when_it_loses_the_orchestrators_and_when_they_are_back() {
+    let site = Site::new("embedded-cut-off");
+    let (orchestrators, _robot) = (site.start_orchestrators(), site.start_robot());
+    let until_latest_is = |words: &str| {
+        until_ok(words, || {
+            let said = site.robot_said();
+            let latest = said
+                .lines()
+                .rfind(|line| line.contains("a majority of the witnesses"));
+            latest
+                .is_some_and(|line| line.contains(words))
+                .then_some(())
+                .ok_or(said)
+        })
+    };
+    site.until_robot_says("map: plans by the orchestrators' map");
+    drop(orchestrators);
+    until_latest_is("cart-1 does not hear");
+    let _orchestrators = site.start_orchestrators();
+    until_latest_is("cart-1 hears");
+}
+
 /// A body that never arrives.
 #[derive(Clone, Default)]
 struct Treadmill {
