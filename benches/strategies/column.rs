@@ -74,42 +74,42 @@ pub(crate) const RESULTS: &[Column] = &[
     Column {
         key: "metres",
         head: "metres",
-        says: "driven by all robots",
+        says: "the distance that all robots drove",
         digits: 0,
         of: |judged| Some(judged.run.metres),
     },
     Column {
         key: "metres_to_lossless",
         head: "/ lossless",
-        says: "the same over those of a coordinator on a network without faults; only where all tasks were done",
+        says: "the metres, divided by those of `centralized` on a perfect network; only if all tasks were done",
         digits: 3,
         of: |judged| judged.ratio(judged.run.metres, judged.lossless.metres),
     },
     Column {
         key: "metres_to_plan",
         head: "/ plan",
-        says: "the same over those of the plan that the search finds for the whole problem",
+        says: "the metres, divided by those of an offline plan for the whole problem",
         digits: 3,
         of: |judged| judged.ratio(judged.run.metres, judged.plan.metres),
     },
     Column {
         key: "flowtime",
         head: "flowtime s",
-        says: "mean time until a task was done, and a witness knew; of those that were",
+        says: "the mean time until an orchestrator knew that a task was done; unfinished tasks do not count",
         digits: 1,
         of: |judged| (judged.run.done > 0.0).then_some(judged.run.flowtime),
     },
     Column {
         key: "flowtime_to_lossless",
         head: "/ lossless",
-        says: "the same over that of a coordinator on a network without faults",
+        says: "the flowtime, divided by that of `centralized` on a perfect network",
         digits: 3,
         of: |judged| judged.ratio(judged.run.flowtime, judged.lossless.flowtime),
     },
     Column {
         key: "flowtime_to_plan",
         head: "/ plan",
-        says: "the same over that of the plan, which has the objective in mind and not always this",
+        says: "the flowtime, divided by that of the offline plan, whose objective may ignore flowtime",
         digits: 3,
         of: |judged| judged.ratio(judged.run.flowtime, judged.plan.flowtime),
     },
@@ -123,7 +123,7 @@ pub(crate) const RESULTS: &[Column] = &[
     Column {
         key: "cost_to_plan",
         head: "cost / plan",
-        says: "metres, flowtime and makespan, weighted as --objective does, over the same of the plan",
+        says: "the cost by --objective, divided by the cost of the offline plan",
         digits: 3,
         of: |judged @ Judged { run, plan, .. }| {
             judged.ratio(
@@ -139,36 +139,35 @@ pub(crate) const EFFORT: &[Column] = &[
     Column {
         key: "awarded_95",
         head: "95 % awarded s",
-        says: "when 95 per cent of all tasks had had their first award: by a coordinator that an answer reached, or by a \
-               robot that claims what it chose, or sets out",
+        says: "when 95 % of the tasks had been assigned for the first time, by the leader's award or a robot's own claim",
         digits: 1,
         of: |judged| judged.run.awarded[0],
     },
     Column {
         key: "awarded_all",
         head: "all s",
-        says: "when all had",
+        says: "when all tasks had been assigned for the first time",
         digits: 1,
         of: |judged| judged.run.awarded[1],
     },
     Column {
         key: "messages",
         head: "messages",
-        says: "sent for each task done, of all kinds; one to many is one",
+        says: "messages of all kinds for each task done; a message to several nodes counts once",
         digits: 1,
         of: |judged| judged.per_task(judged.run.messages),
     },
     Column {
         key: "copies",
         head: "copies",
-        says: "the same, one for each receiver; not for each hop",
+        says: "messages for each task done, counted once for each receiver, but not for each hop",
         digits: 1,
         of: |judged| judged.per_task(judged.run.copies),
     },
     Column {
         key: "kilobytes",
         head: "kB",
-        says: "of the copies, for each task done",
+        says: "the size of those copies, for each task done",
         digits: 2,
         of: |judged| judged.per_task(judged.run.bytes / 1e3),
     },
@@ -182,15 +181,14 @@ pub(crate) const EFFORT: &[Column] = &[
     Column {
         key: "refused",
         head: "refused",
-        says: "awards and claims that came to nothing: the robot did not accept, took them back, or learnt that the task had \
-               ended",
+        says: "awards and claims that a robot refused or withdrew, or whose task had already ended",
         digits: 1,
         of: |judged| Some(judged.run.refused),
     },
     Column {
         key: "restarted",
         head: "restarted",
-        says: "tasks that robots set out for more than once, also the same robot for a better order",
+        says: "tasks that robots set out for more than once, even if a robot only reordered its own tasks",
         digits: 1,
         of: |judged| Some(judged.run.restarted),
     },
@@ -204,7 +202,7 @@ pub(crate) const EFFORT: &[Column] = &[
     Column {
         key: "worked_by_two",
         head: "worked by two",
-        says: "tasks that more than one robot worked at: work that was done again",
+        says: "tasks that more than one robot worked at, so that work was repeated",
         digits: 1,
         of: |judged| Some(judged.run.worked_by_two),
     },
@@ -215,14 +213,14 @@ pub(crate) const TIMES: &[Column] = &[
     Column {
         key: "cpu_ms",
         head: "CPU ms",
-        says: "that all nodes together computed, for each task done; on a busy machine more",
+        says: "the time that all nodes computed for each task done, which is longer on a busy machine",
         digits: 2,
         of: |judged| judged.per_task(judged.run.computing * 1e3),
     },
     Column {
         key: "wall",
         head: "wall s",
-        says: "that the simulation of one run took",
+        says: "the time that one run took to simulate",
         digits: 2,
         of: |judged| Some(judged.run.wall),
     },
@@ -234,11 +232,11 @@ pub(crate) fn legend() -> String {
     let part =
         |name: &str, columns: &[Column]| format!("{name}:\n{}", columns.iter().map(line).collect::<String>());
     format!(
-        "Columns, each the mean over the seeds ('-' where it makes no sense for one of them):\n\n{}\n{}\n{}",
-        part("What came of it", RESULTS),
-        part("What it took", EFFORT),
+        "Columns show the mean over the seeds, or '-' if a seed has no such figure.\n\n{}\n{}\n{}",
+        part("Results", RESULTS),
+        part("Effort", EFFORT),
         part(
-            "What it took on this machine; all else is the same each time",
+            "Times on this machine (all other columns are the same in every run)",
             TIMES
         ),
     )

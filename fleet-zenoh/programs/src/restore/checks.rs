@@ -78,7 +78,9 @@ pub(crate) fn print(checks: &RestoreChecks) {
         "- tasks that may have been done: {}{more}",
         listed(&checks.tasks, ", ")
     );
-    outln!("  Cancel each one, or a robot does it again.");
+    if checks.total_tasks > 0 {
+        outln!("  Cancel each one, or a robot does it again.");
+    }
     outln!(
         "Then send people away, and run `fleetctl resume --halt {}`",
         checks.halts.join(",")

@@ -13,7 +13,7 @@ pub(super) fn about_gate(me: &str, event: &Event, node: &Node) -> Option<Line> {
     match event {
         Event::Joined { boot, heard } if heard.is_empty() && node.unanswered().next().is_some() => {
             let text = format!(
-                "{me} is up, start {boot}, and no orchestrator has answered yet: check the name of the fleet and link.connect, and with certificates that their access.json lists {me}"
+                "{me} is up, start {boot}, and no orchestrator has answered yet: check that they run, that the name of the fleet and link.connect or link.seeds are right, and with certificates that their access.json lists {me}"
             );
             line(Level::WARN, "times that it joined", text)
         }
@@ -44,7 +44,7 @@ pub(super) fn about_gate(me: &str, event: &Event, node: &Node) -> Option<Line> {
         }
         Event::Recalled { tasks } if node.config().witnesses.len() > 1 => {
             let text = format!(
-                "this orchestrator began without a memory of its own. It has learned of {tasks} open tasks, from other programs or from clients"
+                "this orchestrator began without current data of its own, which is normal on the first start, after a long absence, or with a copied folder. It has learned of {tasks} open tasks from other programs or from clients"
             );
             line(Level::INFO, "memories that were lost", text)
         }

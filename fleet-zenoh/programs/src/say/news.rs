@@ -356,7 +356,9 @@ fn mode(mode: Mode) -> &'static str {
         Mode::Centralized => "the orchestrator that leads gives this robot its tasks",
         Mode::Hybrid => "this robot chooses its tasks itself, with the robots of its cell",
         Mode::Distributed => "this robot chooses its tasks itself, with the robots that it hears",
-        Mode::Alone => "this robot hears nobody, and goes on with the tasks that it knows of",
+        Mode::Alone => {
+            "this robot hears nobody, so it goes on with an exclusive task only until the lease ends"
+        }
     }
 }
 
