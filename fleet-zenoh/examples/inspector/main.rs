@@ -44,7 +44,7 @@ async fn main() -> Result<(), Error> {
     loop {
         tokio::select! {
             gauge = camera::next_gauge() => {
-                // The name is the id, so all robots that see this gauge share one task and get the same end.
+                // The name is the id, so all robots that see this gauge share one task and its outcome.
                 let task = NewTask::at(gauge.x, gauge.y).named(&gauge.name).priority(Priority::High);
                 let end = fleet.run_once(task.action("read", [("gauge", &*gauge.name)]).build()?);
                 tokio::spawn(async move { println!("{}: {:?}", gauge.name, end.await.map(|end| end.phase)) });
