@@ -34,6 +34,7 @@ ENVIRONMENT = {
 }
 
 SECONDS = 8  # a command that takes longer is ended as by Ctrl-C: it has begun, so its arguments were right
+MEASUREMENT_SECONDS = 2  # the same for the measurements of performance.md, which keep all cores busy for minutes
 LONG_SENTENCE = 35  # words
 
 # The named files and `console` blocks of a page are one whole example, whose commands must print what the page shows.
@@ -132,8 +133,8 @@ def leave_out(name: str, why: str) -> None:
     sys.stderr.write(f"left out: manual.py, {name}: {why}\n")
 
 
-def run(command: str, scratch: Path) -> str | None:
-    """Runs a command, and returns what went wrong."""
+def run(command: str, scratch: Path, seconds: int) -> str | None:
+    """Runs a command until it ends or its time is up, and returns what went wrong."""
     # The programs are there: built by themselves, they would be compiled anew, with other features or another profile.
     command = command.replace("cargo build -p fleet-deploy && ", "").replace("target/debug", str(TARGET / "debug"))
     command = command.replace("FOLDER", '"$FLEET_DATA"')
@@ -151,11 +152,11 @@ def run(command: str, scratch: Path) -> str | None:
         start_new_session=True,
     )
     try:
-        _, said = process.communicate(timeout=SECONDS)
+        _, said = process.communicate(timeout=seconds)
     except subprocess.TimeoutExpired:
         os.killpg(process.pid, signal.SIGINT)
         process.communicate(timeout=60)
-        leave_out(f"the end of `{command.splitlines()[0].replace(f'{TARGET}/', '')}`", f"it was interrupted after {SECONDS} s")
+        leave_out(f"the end of `{command.splitlines()[0].replace(f'{TARGET}/', '')}`", f"it was interrupted after {seconds} s")
         return None
     return None if process.returncode == 0 else f"exit code {process.returncode}\n{said[-2000:]}"
 
@@ -344,7 +345,9 @@ def check_pages() -> list[str]:
             for command in (command for block in blocks(text) for command in commands(block)):
                 reason = next((why for pattern, why in ELSEWHERE.items() if re.search(pattern, f"{page.name}: {command}")), None)
                 print(f"{page}: {command.splitlines()[0]}{f': {reason}' if reason else ''}", flush=True)
-                if reason is None and (problem := run(command, Path(scratch))):
+                is_measurement = page.name == "performance.md" and command.startswith("cargo run")
+                seconds = MEASUREMENT_SECONDS if is_measurement else SECONDS
+                if reason is None and (problem := run(command, Path(scratch), seconds)):
                     wrong.append(f"{page}: {command}: {problem}")
                 if reason and reason.startswith("needs "):
                     not_run[reason] += 1
