@@ -19,8 +19,9 @@ from ports import free_port
 
 ROOT = Path(__file__).resolve().parent.parent
 TARGET = Path(os.environ.get("CARGO_TARGET_DIR", ROOT / "target")) / "outside"
-# Twenty copies share two cores, so the libraries are optimised a little.
-PROFILE = '[profile.dev]\ndebug = false\n[profile.dev.package."*"]\nopt-level = 1\n'
+PROFILE = "[profile.dev]\ndebug = false\n"
+# The build from the packed crates runs as twenty copies on two cores. Optimising the other builds would only cost time.
+OPTIMISED = '[profile.dev.package."*"]\nopt-level = 1\n'
 EXAMPLES = ROOT / "fleet-zenoh/examples"
 LIBRARIES = ["fleet-core", "fleet-files", "fleet-encryption", "fleet-maps", "fleet-site", "fleet-zenoh"]
 ROBOTS = 5
@@ -73,7 +74,7 @@ def build_inspector(folder: Path, dependencies: str) -> None:
     create(from_git, "inspector", dependencies)
     cargo(from_git, "build")
     fill_registry(folder / "registry", from_git)
-    create(packed, "inspector", re.sub(r"\{ git = [^}]*\}", '"0.1"', dependencies))
+    create(packed, "inspector", OPTIMISED + re.sub(r"\{ git = [^}]*\}", '"0.1"', dependencies))
     (packed / ".cargo").mkdir()
     source = '[source.crates-io]\nreplace-with = "local"\n[source.local]\ndirectory = "../registry"\n'
     (packed / ".cargo/config.toml").write_text(source, encoding="utf-8")
