@@ -93,7 +93,7 @@ impl Output<'_> {
         let stranded = match self.stranded_loads {
             0 => String::new(),
             count => format!(
-                "Stranded loads: {count}. Such a load takes up room on its robot until a person clears it. \
+                "Stranded loads: {count}. Each takes up room on its robot until a person clears it.\n\
                  A scenario's `rescue` says how often a person comes.\n"
             ),
         };
