@@ -26,7 +26,7 @@ fn sample(name: &str) -> PathBuf {
 }
 
 /// A fleet without robots in which only the orchestrator has read `map`.
-fn fleet_on(name: &str, map: &Path) -> Fleet {
+pub(crate) fn fleet_on(name: &str, map: &Path) -> Fleet {
     let line = format!("map = {map:?}\n");
     let fleet = Fleet::with(name, 0, &format!("{ODOMETER}{line}"));
     edit_settings(&fleet, &line, "");

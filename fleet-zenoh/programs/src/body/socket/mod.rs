@@ -85,6 +85,8 @@ pub struct Socket {
     readings: Vec<Status>,
     warned: Option<Instant>,
     robot: Robot,
+    /// The named place where the settings let the robot start.
+    site: Option<String>,
     map: RobotMap,
     origin: Origin,
     silence: Duration,
@@ -162,6 +164,7 @@ impl Socket {
             readings: Vec::new(),
             warned: None,
             robot,
+            site: table.site.clone(),
             map: map.clone(),
             origin: Origin(origin),
             silence: Duration::from_secs_f64(silence),
@@ -275,6 +278,13 @@ impl Socket {
                 false => map.locate(start).point,
             });
         let start = on_map.or(self.robot.pose().place.point()).unwrap_or_default();
+        // The welcome cannot wait for the orchestrators' map, since the robot joins only when the body has told its pose.
+        if let (None, Some(site)) = (on_map, &self.site) {
+            warn!(
+                "robot.site: the robot has no map yet, so it cannot tell its body where '{site}' is. If the body is \
+                 simulated, it now starts at the origin: give the robot a `map` of its own, or use robot.at"
+            );
+        }
         let [x, y] = self.origin.to_body(start);
         Welcome {
             welcome: VERSION,

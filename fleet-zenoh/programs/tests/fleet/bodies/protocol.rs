@@ -441,6 +441,31 @@ fn the_velocities_of_a_drive_expire_with_its_permit() {
 }
 
 #[test]
+fn the_welcome_has_a_named_start_if_the_robot_has_a_map_and_otherwise_the_log_says_so() {
+    let map = beside("../../examples/scenarios/depot/floor.toml");
+    let fleet = crate::maps::fleet_on("body-start", &map);
+    let welcome = |name: &str, flags: &[&str]| {
+        let socket = SocketPath::new(name);
+        let _robot = start_robot(&fleet, name, Some(&socket), flags);
+        let at = Played::connect(&socket, true).next(|_| true)["at"].take();
+        let said = until("the robot has logged the connection", || {
+            let said = fs::read_to_string(fleet.folder.join(format!("{name}.said"))).unwrap();
+            said.contains("body: is connected").then_some(said)
+        });
+        (at, said.contains("robot.site"))
+    };
+    let with_map = ["--site", "shelf-1", "--map", map.to_str().unwrap()];
+    assert_eq!(welcome("with-map", &with_map), (json!([18.5, 5.5, 0.0]), false));
+    let without_map = ["--site", "shelf-1"];
+    assert_eq!(
+        welcome("without-map", &without_map),
+        (json!([0.0, 0.0, 0.0]), true)
+    );
+    let at_point = ["--at", "3,4"];
+    assert_eq!(welcome("at-point", &at_point), (json!([3.0, 4.0, 0.0]), false));
+}
+
+#[test]
 fn a_low_body_docks_charges_and_undocks() {
     let settings = "chargers = [[3, 0]]\n\
         robot.battery = { capacity = 1000.0, level = 1.0, reserve = 0.0, per_metre = 1.0, per_second = 0.0 }\n";
