@@ -39,6 +39,7 @@ function startCommand(name, ...args) {
   child.stdout.resume();
   child.stderr.on("data", (text) => { said += text; });
   child.says = (pattern, patience) => until(`${name} says ${pattern}`, () => said.match(pattern) ?? assert.equal(child.exitCode, null, said), patience);
+  child.hasSaid = (pattern) => pattern.test(said);
   child.url = async () => (await child.says(/live page: (\S+)\s/))[1];
   child.scrape = async () => (await fetch((await child.says(/metrics: at (\S+)\s/))[1])).text();
   child.end = async (signal) => (child.kill(signal) ? (await once(child, "exit"))[0] : child.exitCode);

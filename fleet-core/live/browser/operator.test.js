@@ -89,6 +89,8 @@ test("all robots are halted, and an acknowledgement lasts as long as the trouble
   await other.shows("#site-state", /^The site is halted. By page, since \d\d:/);
   assert.equal(await other.locator("#connection.good").count(), 0);
   await page.shows("#inspector", /Expected end[\d:]+ or later/);
+  // A click acknowledges only the robots that the alert names at that moment.
+  for (const name of ["cart", "mule", LONG]) await page.shows("#alerts [data-key=halted]", name);
   await page.locator("#alerts [data-key=halted]").getByText("Acknowledge").click();
   await other.shows("#alerts [data-key=halted]", "Acknowledged by page");
   await confirm(page, "Resume all", "Resume them");

@@ -19,8 +19,12 @@ function api(route, body, bearer, tls) {
   return send(`${urls[0]}/api/${route}`, body, bearer ? { authorization: `Bearer ${bearer}` } : {}, { ca: read("authority/authority.pem"), ...tls });
 }
 
-function audited(who, what, allowed) {
-  const lines = () => read("data/orchestrator-1.audit.jsonl").split("\n").slice(0, -1).map((line) => JSON.parse(line));
+// One slow moment is enough for another orchestrator to lead, and to take an order.
+const leaders = () => ORCHESTRATORS.filter((_, k) => orchestrators[k].hasSaid(/this orchestrator leads/));
+
+function audited(who, what, allowed, auditors = () => ["orchestrator-1"]) {
+  const linesOf = (name) => read(`data/${name}.audit.jsonl`).split("\n").slice(0, -1).map((line) => JSON.parse(line));
+  const lines = () => auditors().flatMap(linesOf);
   return until(`the audit has ${what} of ${who}`, () => lines().some((line) => line.who === who && line.what === what && line.allowed === allowed));
 }
 
@@ -110,7 +114,7 @@ test("a follower takes orders, and shows the leader's auction and the robot's sc
   await submit(page, { task: "mail", stops: "Büro\n-3, 1, upper", service: "900", note: "<img src=x>" });
   await page.shows("#inspector", /<img src=x>.*Büro.*-3.0, 1.0, upper.*robot-\d won with/);
   await page.shows("#auctions", "mail to robot-");
-  await audited("operator.anna", "submit", true);
+  await audited("operator.anna", "submit", true, leaders);
   await page.click("#inspector .bid.won .link");
   await page.shows("#inspector .log", "mail at Büro");
   await page.button("Halt").click();
