@@ -47,7 +47,7 @@ GUIDES = ("Connect a robot", "Set up a site", "Work with a site")
 # The tests fleet::embedded and fleet::ros2::manual run the examples of these pages.
 NO_CONSOLE = ["embedding.md", "ros2.md"]
 PATIENCE = 60  # seconds until a command of a whole example must print what the page shows
-LOG_LINES = 10  # if it never does, this many of the last warnings of the example's programs are shown
+LOG_LINES = 10  # if it never does, this many lines of each log are shown
 # What differs from run to run: keys and hashes, moments, dates, times of day, and measurements.
 VARIES = (
     r"[0-9a-f]{16,}|\d{10}\.\d+|\d{4}-\d\d-\d\d|\d{8}T\d{6}Z|(?<!\d)\d\d(?::\d\d)+"
@@ -213,6 +213,15 @@ def kill_noted(folder: Path) -> None:
                 os.kill(pid, signal.SIGKILL)
 
 
+def complaints(folder: Path) -> str:
+    """The last lines above the level INFO in each log of an example. They begin with `error`, so that .ci/run lists them."""
+    found = []
+    for log in sorted(folder.glob("*.log")):
+        lines = [line for line in log.read_text(errors="replace").splitlines() if " INFO " not in line]
+        found += [f"error: {log.name}: {line}\n" for line in lines[-LOG_LINES:]]
+    return "".join(found)
+
+
 def whole_examples(page: str) -> list[str]:
     """The parts of a page that each have a whole example."""
     parts = (ROOT / "docs/src" / page).read_text(encoding="utf-8").split(NEW_EXAMPLE)
@@ -235,7 +244,7 @@ def follow(page: str, example: str) -> str | None:
         text = re.sub(rf"{port}\b", f":{free_port()}", text)
     consoles = "".join(re.findall(r"^```console\n(.*?)^```", text, re.MULTILINE | re.DOTALL))
     steps = re.findall(r"^\$ (.*)\n((?:(?!\$ ).*\n)*)", consoles, re.MULTILINE)
-    with tempfile.TemporaryDirectory() as folder, tempfile.TemporaryFile("a+") as log, ExitStack() as programs:
+    with tempfile.TemporaryDirectory() as folder, ExitStack() as programs:
         for name, content in re.findall(r"^```\w+\n# ([\w./-]+\.\w+)\n(.*?)^```", text, re.MULTILINE | re.DOTALL):
             Path(folder, name).parent.mkdir(exist_ok=True)
             Path(folder, name).write_text(content, encoding="utf-8")
@@ -245,14 +254,12 @@ def follow(page: str, example: str) -> str | None:
             if command.startswith("export "):
                 exports += f"{command}\n"
             elif command.endswith(" &"):
-                script = f"{exports}exec {command.removesuffix(' &')}"
-                program = subprocess.Popen(["bash", "-ec", script], cwd=folder, env=ENVIRONMENT, stdout=log, stderr=log)
+                script = f"{exports}exec {command.removesuffix(' &')} >>.background.log 2>&1"
+                program = subprocess.Popen(["bash", "-ec", script], cwd=folder, env=ENVIRONMENT)
                 programs.enter_context(program)
                 programs.callback(end, program)
             elif problem := wait_for(exports + command, shown, folder):
-                log.seek(0)
-                complaints = [line for line in log if re.search(r"\b(WARN|ERROR)\b|^error", line)]
-                return f"docs/src/{page}: {command}: {problem}{''.join(complaints[-LOG_LINES:])}"
+                return f"docs/src/{page}: {command}: {problem}{complaints(Path(folder))}"
     return None if steps else f"docs/src/{page}: a `console` block has no command"
 
 
