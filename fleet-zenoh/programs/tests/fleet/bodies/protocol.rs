@@ -452,7 +452,7 @@ fn the_welcome_has_a_named_start_if_the_robot_has_a_map_and_otherwise_the_log_sa
             let said = fs::read_to_string(fleet.folder.join(format!("{name}.said"))).unwrap();
             said.contains("body: is connected").then_some(said)
         });
-        (at, said.contains("robot.site"))
+        (at, said.contains("cannot tell its body where 'shelf-1' is"))
     };
     let with_map = ["--site", "shelf-1", "--map", map.to_str().unwrap()];
     assert_eq!(welcome("with-map", &with_map), (json!([18.5, 5.5, 0.0]), false));
