@@ -34,7 +34,7 @@ impl ConfirmPose {
         let robots = match all {
             false => listed(&fields, "robots")?,
             true if fields.list("robots")?.is_empty() => Vec::new(),
-            true => return Err(Wrong::new("all", "goes without robots")),
+            true => return Err(Wrong::new("all", "cannot be combined with robots")),
         };
         Ok(ConfirmPose { robots, all })
     }

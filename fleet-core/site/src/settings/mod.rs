@@ -407,7 +407,7 @@ fn config(file: &SettingsFile) -> Result<Config, Wrong> {
         (servers, []) => succession::nodes("orchestrators", servers)?,
         ([], robots) => succession::nodes("witnesses", robots)?,
         _ => {
-            let why = "goes without `orchestrators`: a fleet has servers as its witnesses, or robots";
+            let why = "cannot be combined with `orchestrators`: a fleet's witnesses are servers or robots";
             return Err(Wrong::new("witnesses", why));
         }
     };

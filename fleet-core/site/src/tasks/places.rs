@@ -43,7 +43,7 @@ fn point(stop: &Value, map: Option<&SiteMap>) -> Result<Option<Point>, Wrong> {
         fields.number("y")?,
     ) {
         (Some(site), level, None, None) => ("site", map.map(|map| named(map, &site, level.as_deref()))),
-        (Some(_), ..) => return Err(Wrong::new("site", "goes without x and y")),
+        (Some(_), ..) => return Err(Wrong::new("site", "cannot be combined with x and y")),
         (None, level, Some(x), Some(y)) => (
             if level.is_some() { "level" } else { "x" },
             map.map(|map| map.point(level.as_deref(), Point::new(x, y))),

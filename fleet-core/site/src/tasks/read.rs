@@ -147,7 +147,7 @@ fn stop(value: &Value) -> Result<Stop, Wrong> {
         (None, Some(_), None) => return Err(Wrong::new("x", "is missing")),
         (Some(_), None, None) => return Err(Wrong::new("y", "is missing")),
         (None, None, None) => return Err(Wrong::new("x", "is missing: give x and y, or site")),
-        _ => return Err(Wrong::new("site", "goes without x and y")),
+        _ => return Err(Wrong::new("site", "cannot be combined with x and y")),
     };
     let service = fields.number("service")?.unwrap_or(0.0);
     let service = Duration::try_from_secs_f64(service).map_err(|_| {

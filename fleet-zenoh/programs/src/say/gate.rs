@@ -50,9 +50,9 @@ pub(super) fn about_gate(me: &str, event: &Event, node: &Node) -> Option<Line> {
         }
         Event::Recalled { tasks } => {
             let text = format!(
-                "this orchestrator began with an empty data folder. On the first start that is normal. Open tasks that clients have \
-                 submitted since, or that robots still knew: {tasks}. If the folder was lost, submit the missing tasks again: with \
-                 the same ids that does no harm"
+                "this orchestrator began with an empty data folder. On the first start that is normal. Open tasks that it has \
+                 learned of since: {tasks}. If the folder was lost, submit the missing tasks again: with the same ids that \
+                 does no harm"
             );
             line(Level::WARN, "memories that were lost", text)
         }

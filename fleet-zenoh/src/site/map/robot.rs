@@ -51,7 +51,10 @@ impl RobotMap {
     pub fn open(settings: &Settings) -> Result<Self, Wrong> {
         let table = settings.robot.clone();
         if table.site.is_some() && (table.at.is_some() || table.level.is_some()) {
-            return Err(Wrong::new("robot.site", "goes without robot.at and robot.level"));
+            return Err(Wrong::new(
+                "robot.site",
+                "cannot be combined with robot.at or robot.level: remove one of them",
+            ));
         }
         let kept = settings
             .data

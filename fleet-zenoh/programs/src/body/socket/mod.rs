@@ -282,7 +282,8 @@ impl Socket {
         if let (None, Some(site)) = (on_map, &self.site) {
             warn!(
                 "robot.site: the robot has no map yet, so it cannot tell its body where '{site}' is. If the body is \
-                 simulated, it now starts at the origin: give the robot a `map` of its own, or use robot.at"
+                 simulated, it now starts at the origin: add the orchestrators' `map` to the robot's settings, or \
+                 replace robot.site with robot.at = [x, y]"
             );
         }
         let [x, y] = self.origin.to_body(start);
