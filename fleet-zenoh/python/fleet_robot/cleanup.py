@@ -23,6 +23,12 @@ def last_finally(code: CodeType) -> range:
     return range(0)
 
 
+def read_ahead(handler: object) -> None:
+    """Reads the source of an `async` function or its coroutine. On a busy machine, that could delay a halt by seconds."""
+    if code := getattr(handler, "__code__" if inspect.iscoroutinefunction(handler) else "cr_code", None):
+        last_finally(code)
+
+
 def is_cleaning_up(awaitable: object) -> bool:
     """After any other `finally` the handler would go on to act, so only the last one counts."""
     frame = getattr(awaitable, "cr_frame", None)

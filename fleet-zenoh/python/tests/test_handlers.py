@@ -1,8 +1,10 @@
 """How handlers are stopped, and what the answer then is."""
 
 import asyncio
+import inspect
 import signal
 import time
+from unittest import mock
 
 import fleet
 from mock_robot import BRIEF, HERE, Case, until
@@ -43,6 +45,24 @@ class Async(Case):
         self.halt()
         self.assertEqual(self.answer(), {"is": "stopped"})
         self.assertEqual(self.events, ["brakes", "stands"])
+
+    def test_the_source_of_a_handler_is_read_before_it_moves_so_that_no_halt_waits_for_the_disk(self):
+        @self.robot.drive
+        async def drive(to):
+            self.events.append("moves")
+            await asyncio.sleep(100)
+
+        def read(code, read=inspect.getsourcelines):
+            self.events.append("reads")
+            return read(code)
+
+        with mock.patch("inspect.getsourcelines", read):
+            self.start()
+            self.command("drive")
+            self.happens("moves")
+            self.halt()
+            self.assertEqual(self.answer(), {"is": "stopped"})
+        self.assertEqual(self.events, ["reads", "moves"])
 
     def test_a_finally_with_more_work_after_it_is_cancelled(self):
         @self.robot.work
