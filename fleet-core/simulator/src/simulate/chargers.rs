@@ -25,7 +25,7 @@ pub(super) fn keep(scenario: &mut Scenario, wanted: usize) -> Result<(), String>
     let known = count(scenario);
     if wanted > known {
         return Err(format!(
-            "--chargers {wanted}: the site has places for {known}: add each place where one could stand to `chargers`, the best first"
+            "--chargers {wanted}: the site has places for {known}: list every possible position in `chargers`, the best first"
         ));
     }
     let mut seen = 0;
