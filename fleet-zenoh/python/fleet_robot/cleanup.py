@@ -23,10 +23,15 @@ def last_finally(code: CodeType) -> range:
     return range(0)
 
 
-def read_ahead(handler: object) -> None:
-    """Reads the source of an `async` function or its coroutine. On a busy machine, that could delay a halt by seconds."""
-    if code := getattr(handler, "__code__" if inspect.iscoroutinefunction(handler) else "cr_code", None):
-        last_finally(code)
+def warm_up() -> None:
+    """Makes the first read, in which `inspect` looks up the files of all modules. That can take seconds on a busy machine."""
+    last_finally(warm_up.__code__)
+
+
+def read_ahead(awaitable: object) -> None:
+    """Reads the source of a handler before it moves the body, so that no halt has to wait for the disk."""
+    if inspect.iscoroutine(awaitable):
+        last_finally(awaitable.cr_code)
 
 
 def is_cleaning_up(awaitable: object) -> bool:

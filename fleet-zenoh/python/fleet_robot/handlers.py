@@ -13,7 +13,7 @@ import types
 from collections import deque
 from typing import Any, Awaitable, Callable, Generator
 
-from .cleanup import is_cleaning_up, read_ahead
+from .cleanup import is_cleaning_up, read_ahead, warm_up
 from .commands import TICK, Blocked, Command, Drive, Json, Settings, Validity, Work, now
 
 log = logging.getLogger("fleet")
@@ -65,8 +65,7 @@ class Handlers:
         self.configuring = threading.Lock()
         self.waits = threading.Lock()  # held by the one thread that waits for its turn to configure
         self.settings: deque[Settings] = deque(maxlen=1)  # the latest, until they are applied
-        for function in functions.values():
-            read_ahead(function)
+        warm_up()
 
     def call(self, function: Callable[..., Any], *arguments: object) -> Any:
         """Calls a plain or an `async` function from another thread than that of the loop, and waits for it."""
@@ -190,7 +189,7 @@ class Run:
             self.command.permit()
             value = self.handler(self.command)
             if inspect.isawaitable(value):
-                read_ahead(value)  # a plain function may return a coroutine too
+                read_ahead(value)
                 asyncio.run_coroutine_threadsafe(self.run_async(value), self.handlers.loop)
             else:
                 self.end(value, None)

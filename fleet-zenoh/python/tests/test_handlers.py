@@ -7,6 +7,7 @@ import time
 from unittest import mock
 
 import fleet
+from fleet_robot.cleanup import last_finally
 from mock_robot import BRIEF, HERE, Case, until
 
 
@@ -56,13 +57,15 @@ class Async(Case):
             self.events.append("reads")
             return read(code)
 
+        last_finally.cache_clear()
         with mock.patch("inspect.getsourcelines", read):
             self.start()
+            self.assertEqual(self.events, ["reads"], "the first read is the slow one")
             self.command("drive")
             self.happens("moves")
             self.halt()
             self.assertEqual(self.answer(), {"is": "stopped"})
-        self.assertEqual(self.events, ["reads", "moves"])
+        self.assertEqual(self.events, ["reads", "reads", "moves"])
 
     def test_a_finally_with_more_work_after_it_is_cancelled(self):
         @self.robot.work
