@@ -4,7 +4,7 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 
 use clap::Parser;
-use fleet_examples::warehouse::Layout;
+use fleet_simulator::warehouse::Layout;
 
 /// Draws a warehouse with aisles, racks, cross aisles, a packing zone and charger bays as a MovingAI map.
 ///

@@ -6,9 +6,9 @@ use std::process::ExitCode;
 use std::time::Duration;
 
 use clap::Parser;
-use fleet_examples::grants::{Comparison, Course};
-use fleet_examples::lockstep::Problem;
-use fleet_examples::readers::Options;
+use fleet_simulator::grants::{Comparison, Course};
+use fleet_simulator::lockstep::Problem;
+use fleet_simulator::readers::Options;
 use fleet_simulator::study::exit_code;
 
 /// Simulates a fleet with traffic control and without it, and prints both as a row of the benchmark `paths`.

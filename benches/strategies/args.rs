@@ -160,7 +160,7 @@ pub(crate) struct Args {
     pub(crate) objective: Option<ObjectiveChoice>,
 
     /// Which task goes first [default: fixed-classes].
-    #[arg(long = "priority", alias = "urgency", value_enum, help_heading = "Fleet")]
+    #[arg(long = "priority", value_enum, help_heading = "Fleet")]
     pub(crate) urgency: Option<UrgencyChoice>,
 
     /// Simulated seconds after which a run ends, if tasks are left [default: 1800].

@@ -5,7 +5,7 @@ use std::time::Duration;
 use fleet_core::pattern::LinkBudget;
 use fleet_core::sim::{Fading, Faults, Setup};
 use fleet_core::{NodeId, Place, Robot, RobotId, RobotSpec, Stop, Task, TaskId, TaskSpec};
-use fleet_simulator::run::{Choices, ObjectiveChoice, UrgencyChoice, first_name};
+use fleet_simulator::run::{Choices, ObjectiveChoice, UrgencyChoice};
 use fleet_simulator::scenario::{Floor, NamedRobot, Scenario, TimedTask};
 use rand::rngs::Xoshiro256PlusPlus;
 use rand::{RngExt, SeedableRng};
@@ -40,8 +40,6 @@ pub(crate) struct Fleet {
     pub(crate) objective: ObjectiveChoice,
     #[serde(serialize_with = "shown")]
     pub(crate) priority: UrgencyChoice,
-    /// The same by its first name, which readers of the JSON may compare with.
-    urgency: String,
     #[serde(serialize_with = "seconds")]
     pub(crate) duration: Duration,
     /// Of the search for the plan.
@@ -56,7 +54,6 @@ impl Fleet {
             (_, true) => (10, 50_000),
             _ => (3, 50_000),
         };
-        let priority = args.urgency.unwrap_or(UrgencyChoice::Classes);
         let minisum = || "minisum".parse().expect("it is a preset");
         Fleet {
             tasks_per_robot: args.tasks_per_robot.unwrap_or(10),
@@ -65,8 +62,7 @@ impl Fleet {
             room: args.room,
             fit: args.fit,
             objective: args.objective.clone().unwrap_or_else(minisum),
-            priority,
-            urgency: first_name(&priority),
+            priority: args.urgency.unwrap_or(UrgencyChoice::Classes),
             duration: args.duration.unwrap_or(Duration::from_secs(1800)),
             plan_rounds: args.plan_rounds.unwrap_or(plan_rounds),
             seeds: args.seeds(seeds),

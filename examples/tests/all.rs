@@ -5,8 +5,6 @@ mod embedding;
 mod grants;
 #[path = "../../fleet-core/tests/shared/left_out.rs"]
 mod left_out;
-#[cfg(unix)]
-mod old_folders;
 mod program;
 mod random;
 mod readers;

@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
-use fleet_examples::grants::{Comparison, Course, takeover};
-use fleet_examples::lockstep::Problem;
-use fleet_examples::readers::Options;
+use fleet_simulator::grants::{Comparison, Course, takeover};
+use fleet_simulator::lockstep::Problem;
+use fleet_simulator::readers::Options;
 
 use crate::program::folder;
 

@@ -8,14 +8,14 @@ use std::time::{Duration, Instant};
 
 use fleet_core::sim::Sim;
 use fleet_core::{Priority, Time};
-use fleet_examples::readers::{self, Options};
-use fleet_examples::report::{
+use fleet_simulator::readers::{self, Options};
+use fleet_simulator::report::{
     AuctionStory, Bar, BarKind, BarOutcome, BidStory, Bounds, Fact, FleetEvent, FleetEventKind, LogLine,
     MapPicture, MessageCount, MessageRow, MessageSeries, Report, RobotState, RobotTrack, StateSpan,
     SummaryGroup, TaskOutcome, TaskSeries, TaskStory, render, write,
 };
-use fleet_examples::run::{self, Choices, Recorder, Summary};
-use fleet_examples::scenario::Scenario;
+use fleet_simulator::run::{self, Choices, Recorder, Summary};
+use fleet_simulator::scenario::Scenario;
 use rand::rngs::Xoshiro256PlusPlus;
 use rand::{RngExt, SeedableRng};
 

@@ -52,7 +52,7 @@ const LAYERS: &[(&str, &[&str])] = &[
             "strategy orders",
             "coordinator",
             "node",
-            "drive recurring old_names",
+            "drive recurring",
             "sim",
         ],
     ),
@@ -121,14 +121,13 @@ const LAYERS: &[(&str, &[&str])] = &[
     (
         "fleet-zenoh/programs/src",
         &[
-            "access answers choices crypto folder http_client jitter keys mqtt names node out stop",
+            "access answers crypto folder http_client jitter keys mqtt names node out stop",
             "ask fleet_settings holds restore retired say site tasks",
             "links realtime rounds",
-            "setup settings alerts api body feed health map metrics page placement requests ros2 update",
+            "setup alerts api body feed health map metrics page placement requests ros2 update",
             "cli events reports traces log",
             "manifests offload router scheduler orchestrator robot",
             "ctl demo gateway",
-            "deprecated",
         ],
     ),
     (

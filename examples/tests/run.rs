@@ -6,9 +6,9 @@ use std::sync::LazyLock;
 use fleet_core::ledger::Phase;
 use fleet_core::sim::{Doing, Happening, Observer, Sim};
 use fleet_core::{Event, Point, RobotId, TaskId, Time};
-use fleet_examples::report::{AuctionStory, BarKind, LogLine, Report, RobotState, TaskOutcome};
-use fleet_examples::run::{Choices, Recorder, Summary, report};
-use fleet_examples::scenario::Scenario;
+use fleet_simulator::report::{AuctionStory, BarKind, LogLine, Report, RobotState, TaskOutcome};
+use fleet_simulator::run::{Choices, Recorder, Summary, report};
+use fleet_simulator::scenario::Scenario;
 
 /// Counts by itself, in the plainest way, and lets the recorder watch too.
 struct Count {

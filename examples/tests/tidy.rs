@@ -56,13 +56,17 @@ fn the_core_has_no_clock_and_no_hidden_order() {
 }
 
 /// Methods of `Node` that need no recording: only robots use them, they call a method that records, or they are no input.
-const NOT_RECORDED: &str = "moved next_move charged report take_tasks set_pricing allow_top_ups newcomer restrict change_settings miss turn with_scheme with_allocator expect_movement_control set_slow_disk";
+const NOT_RECORDED: &str = "moved next_move charged report take_tasks set_pricing allow_top_ups newcomer restrict change_settings turn with_scheme with_allocator expect_movement_control set_slow_disk";
 
 #[test]
 fn every_input_of_a_coordinator_is_recorded() {
     let mut findings = Vec::new();
     for path in core_files() {
-        let code = code(&path).replace("pub const fn", "pub fn");
+        let mut code = code(&path).replace("pub const fn", "pub fn");
+        // These are inputs too, because `Turn` offers them to applications.
+        if path.ends_with("single_commands.rs") {
+            code = code.replace("pub(crate) fn", "pub fn");
+        }
         let blocks = code
             .split("\nimpl Node {")
             .skip(1)
@@ -128,21 +132,6 @@ fn every_link_between_pages_leads_somewhere() {
 }
 
 #[test]
-fn every_old_address_of_the_manual_leads_to_its_new_place() {
-    let book = read(&root().join("docs/book.toml"));
-    let (_, redirects) = book.split_once("[output.html.redirect]").unwrap();
-    let is_there = |address: &str| {
-        let address = address.trim_matches(['"', '/']).replace(".html", ".md");
-        let (file, heading) = address.split_once('#').unwrap_or((&address, ""));
-        leads_somewhere(&root().join("docs/src").join(file), heading)
-    };
-    let redirects = redirects.lines().filter_map(|line| line.split_once(" = "));
-    let wrong = redirects.filter(|(old, new)| is_there(old) || !is_there(new));
-    let finding = |(old, new)| format!("docs/book.toml: {old} still exists, or {new} does not");
-    expect_none(wrong.map(finding).collect());
-}
-
-#[test]
 fn the_link_crates_are_still_needed() {
     let lock = read(&root().join("Cargo.lock"));
     let locked = |name: &str| {
@@ -205,10 +194,8 @@ fn the_programs_of_a_site_use_the_simulator_only_to_install_two_of_them() {
     others.retain(|path| !installed.contains(path));
     assert!(!others.is_empty());
     let why = "move what the programs need to a crate below fleet-core";
-    let found = others.iter().flat_map(|path| {
-        ["fleet_examples", "fleet_simulator"].map(|name| find(path, &code(path), name, why))
-    });
-    expect_none(found.flatten().collect());
+    let uses = |path: &PathBuf| find(path, &code(path), "fleet_simulator", why);
+    expect_none(others.iter().flat_map(uses).collect());
 }
 
 #[test]

@@ -179,7 +179,6 @@ pub mod membership;
 pub mod message;
 pub mod movement;
 pub mod node;
-mod old_names;
 pub mod orders;
 pub mod output;
 pub mod pattern;
@@ -236,8 +235,6 @@ pub use node::{
     EstimatedBid, Node, Report, ReportError, RobotStatus, Subject, Succession, TaskEnd, TaskStatus,
 };
 pub use objective::{Cost, Objective, Terms};
-#[allow(deprecated)]
-pub use old_names::Panel;
 pub use ordered_float;
 pub use output::{Event, Output, StopReason};
 pub use overrun::Overrun;

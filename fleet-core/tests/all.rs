@@ -30,7 +30,6 @@ mod model;
 mod movement;
 mod network;
 mod node;
-mod old_names;
 mod paths;
 mod pattern;
 mod pilot;

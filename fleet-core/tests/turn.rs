@@ -1,7 +1,5 @@
 //! What makes a control loop short: turns, nodes that open their journal in one call, and settings from a file.
 
-#![expect(deprecated, reason = "a turn must do what the calls on the node do")]
-
 use std::fmt::Debug;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -47,6 +45,11 @@ impl Twice {
         answer
     }
 
+    /// Gives a command that only a turn offers.
+    fn command<R>(&mut self, by_turn: impl FnOnce(&mut Turn<'_>) -> R) -> R {
+        by_turn(&mut self.node.turn(self.now, &mut Euclidean))
+    }
+
     /// Lets time pass until the node wants its robot to start a task.
     fn until_start(&mut self) {
         let end = self.now + Duration::from_secs(60);
@@ -80,10 +83,7 @@ fn a_turn_does_what_the_node_does() {
         |node, now| node.charged(now, 0.5, &mut map()),
         |turn| turn.charged(0.5),
     );
-    let taken = alone.same(
-        |node, now| node.submit(now, task(TASK), &mut map()),
-        |turn| turn.submit(task(TASK)),
-    );
+    let taken = alone.command(|turn| turn.submit(task(TASK)));
     taken.unwrap();
     alone.until_start();
 
@@ -96,30 +96,18 @@ fn a_turn_does_what_the_node_does() {
     begun.unwrap();
     assert!(alone.same(|node, now| node.leads(now), |turn| turn.leads()));
     for rest in [true, false] {
-        let paused = alone.same(
-            |node, now| node.pause(now, TASK, rest, &mut map()),
-            |turn| turn.pause(TASK, rest),
-        );
+        let paused = alone.command(|turn| turn.pause(TASK, rest));
         paused.unwrap();
         alone.same(
             |node, now| node.why_waiting(now, TASK),
             |turn| turn.why_waiting(TASK),
         );
         let drain = rest.then_some(Drain::Finish);
-        let drained = alone.same(
-            |node, now| node.drain(now, ROBOT, drain, &mut map()),
-            |turn| turn.drain(ROBOT, drain),
-        );
+        let drained = alone.command(|turn| turn.drain(ROBOT, drain));
         drained.unwrap();
     }
-    let _ = alone.same(
-        |node, now| node.reopen(now, TASK, &mut map()),
-        |turn| turn.reopen(TASK),
-    );
-    let cancelled = alone.same(
-        |node, now| node.cancel(now, TASK, &mut map()),
-        |turn| turn.cancel(TASK),
-    );
+    let _ = alone.command(|turn| turn.reopen(TASK));
+    let cancelled = alone.command(|turn| turn.cancel(TASK));
     assert_eq!(cancelled, Ok(true));
 
     alone.same(
@@ -145,10 +133,7 @@ fn a_turn_does_what_the_node_does() {
     let node = Node::coordinator(Config::new(CHIEF), CHIEF, 1).unwrap();
     let now = alone.now;
     let mut chief = Twice { node, now };
-    let halted = chief.same(
-        |node, now| node.halt(now, ROBOT, true, &mut map()),
-        |turn| turn.halt(ROBOT, true),
-    );
+    let halted = chief.command(|turn| turn.halt(ROBOT, true));
     halted.unwrap();
     assert_eq!(chief.node.halt_of(ROBOT), HaltState::Halting);
 }

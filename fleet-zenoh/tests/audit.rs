@@ -148,11 +148,3 @@ fn a_file_that_cannot_be_written_is_named() {
     let error = Audit::open(&folder.path("none/audit.jsonl"), Keep::default()).unwrap_err();
     assert!(error.to_string().contains("audit.jsonl"), "{error}");
 }
-
-/// Programs that were written against the first build that fleets were run with go on compiling.
-#[test]
-#[allow(deprecated)]
-fn a_record_was_an_entry() {
-    let entry: fleet_zenoh::audit::Entry = record(1);
-    assert!(entry.is_allowed);
-}

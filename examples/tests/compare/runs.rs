@@ -2,7 +2,7 @@ use std::fs;
 use std::path::Path;
 
 use clap::ValueEnum;
-use fleet_examples::run::Strategy;
+use fleet_simulator::run::Strategy;
 use serde_json::Value;
 
 use crate::program::{Ended, folder, run};

@@ -1,8 +1,8 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use fleet_examples::readers::{self, Options, ReadError};
-use fleet_examples::scenario::Scenario;
+use fleet_simulator::readers::{self, Options, ReadError};
+use fleet_simulator::scenario::Scenario;
 
 /// A file of `tests/data`.
 pub(crate) fn data(name: &str) -> PathBuf {

@@ -4,8 +4,8 @@ use std::time::Duration;
 
 use fleet_core::pattern::{LinkBudget, Pattern};
 use fleet_core::sim::{Fading, Faults};
-use fleet_examples::run::Choices;
-use fleet_examples::scenario::{Deployment, Scenario};
+use fleet_simulator::run::Choices;
+use fleet_simulator::scenario::{Deployment, Scenario};
 
 use crate::readers::common::{assert_error, folder, open, write};
 

@@ -1,4 +1,4 @@
-use fleet_examples::readers::{self, Options};
+use fleet_simulator::readers::{self, Options};
 
 use crate::readers::common::{data, folder, open, write};
 

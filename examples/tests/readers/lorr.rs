@@ -2,8 +2,8 @@ use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 use fleet_core::Place;
-use fleet_examples::readers::{self, Options, ReadError};
-use fleet_examples::scenario::Reveal;
+use fleet_simulator::readers::{self, Options, ReadError};
+use fleet_simulator::scenario::Reveal;
 
 use crate::left_out::assert_within;
 use crate::readers::common::{assert_error, change, data, folder, open, write};

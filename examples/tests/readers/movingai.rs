@@ -1,5 +1,5 @@
-use fleet_examples::readers::{self, Options};
-use fleet_examples::scenario::TaskKind;
+use fleet_simulator::readers::{self, Options};
+use fleet_simulator::scenario::TaskKind;
 
 use crate::readers::common::{assert_error, data, folder, open, write};
 

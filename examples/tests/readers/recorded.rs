@@ -4,7 +4,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use fleet_core::{Robot, Task};
-use fleet_examples::scenario::Scenario;
+use fleet_simulator::scenario::Scenario;
 use serde_json::Value;
 
 use crate::readers::common::open;

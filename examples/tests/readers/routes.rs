@@ -1,8 +1,8 @@
 //! Routing problems as fleets that work.
 
 use fleet_core::{Place, UtcTime};
-use fleet_examples::readers::{self, Options};
-use fleet_examples::scenario::Floor;
+use fleet_simulator::readers::{self, Options};
+use fleet_simulator::scenario::Floor;
 
 use crate::readers::common::{change, folder, open, write};
 use crate::solve::problems;

@@ -2,8 +2,8 @@ use std::time::Duration;
 
 use fleet_core::sim::{Fading, Topology};
 use fleet_core::{Abilities, Ability, Assurance, Place, Point, Priority, UtcTime};
-use fleet_examples::readers::{self, Options};
-use fleet_examples::scenario::{Floor, Reveal, Scenario, TimedTask};
+use fleet_simulator::readers::{self, Options};
+use fleet_simulator::scenario::{Floor, Reveal, Scenario, TimedTask};
 
 use crate::readers::common::{data, folder, open, write};
 
@@ -208,7 +208,7 @@ fn a_pool_keeps_the_order_of_the_file() {
 
 #[test]
 fn all_of_a_team_name_each_other_if_one_names_them() {
-    let scenario = fleet_examples::scenario::Bundled::LongLoads.read(None);
+    let scenario = fleet_simulator::scenario::Bundled::LongLoads.read(None);
     let panels = ["panel-left", "panel-middle", "panel-right"].map(|name| &task(&scenario, name).task);
     for panel in panels {
         for other in panels.iter().filter(|other| other.id() != panel.id()) {

@@ -1,4 +1,4 @@
-use fleet_examples::readers::ReadError;
+use fleet_simulator::readers::ReadError;
 
 use crate::readers::common::{assert_error, change, data, folder, open, write};
 

@@ -2,9 +2,9 @@ use std::time::Duration;
 
 use fleet_core::Place;
 use fleet_core::travel::GridMap;
-use fleet_examples::readers::{self, Options};
-use fleet_examples::scenario::Scenario;
-use fleet_examples::warehouse::Layout;
+use fleet_simulator::readers::{self, Options};
+use fleet_simulator::scenario::Scenario;
+use fleet_simulator::warehouse::Layout;
 
 const MAP: &str = include_str!("../../scenarios/warehouse.map");
 const SCENARIO: &str = include_str!("../../scenarios/warehouse.toml");

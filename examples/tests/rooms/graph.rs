@@ -94,12 +94,7 @@ impl Graph {
         let mut findings: BTreeSet<String> = unlisted
             .map(|file| format!("{file}: put its module in a layer"))
             .collect();
-        // A deprecated item has to be re-exported at its old path, wherever that is.
-        let imports = self
-            .imports
-            .iter()
-            .filter(|(_, to)| !to.starts_with("deprecated/"));
-        for (from, to) in imports.chain(self.calls.keys()) {
+        for (from, to) in self.imports.iter().chain(self.calls.keys()) {
             if layer(from).zip(layer(to)).is_some_and(|(own, other)| own < other) {
                 findings.insert(format!("{from}: uses {to}, of a higher layer"));
             }

@@ -8,10 +8,11 @@ use fleet_core::node::{Replay, ReplayError};
 use fleet_core::sim::{Happening, Observer, Scale, Sim, Storm};
 use fleet_core::{Euclidean, Event, Node, NodeId, Scheduling, Strategy, TaskId, Time, UtcTime};
 use fleet_encryption::Keys;
-use fleet_examples::events::{self, Ending, History, LogEvent, Options, ReadError, Replayed, SimulatedLog};
-use fleet_examples::report::{Report, RobotState, RobotTrack};
-use fleet_examples::run::{self, Choices, Recorder, Summary};
-use fleet_examples::scenario::{Bundled, Scenario};
+use fleet_simulator::events::SimulatedLog;
+use fleet_simulator::report::{Report, RobotState, RobotTrack};
+use fleet_simulator::run::{self, Choices, Recorder, Summary};
+use fleet_simulator::scenario::{Bundled, Scenario};
+use fleet_site::events::{self, Ending, History, LogEvent, Options, ReadError, Replayed};
 
 struct Both(SimulatedLog, Recorder);
 

@@ -6,8 +6,8 @@ use fleet_core::message::Forfeit;
 use fleet_core::output::StopReason;
 use fleet_core::sim::{Happening, Invariants, Observer, Sim};
 use fleet_core::{Event, Time};
-use fleet_examples::run::{Choices, Recorder, Summary};
-use fleet_examples::scenario::{Bundled, Scenario};
+use fleet_simulator::run::{Choices, Recorder, Summary};
+use fleet_simulator::scenario::{Bundled, Scenario};
 use serde_json::Value;
 
 use crate::program::{folder, run};

@@ -343,7 +343,7 @@ fn the_command_line_goes_before_the_scenario() {
         assert_eq!((ended.code, ended.err.as_str()), (Some(0), ""));
         serde_json::from_str::<serde_json::Value>(&ended.out).expect("JSON")
     };
-    let own = told("--urgency due");
+    let own = told("--priority due");
     assert_eq!(own["settings"]["urgency"], "due");
     assert_eq!(own["settings"]["priority"], "earliest-due");
     assert_eq!(own["settings"]["allocator"], "auction-regret");
@@ -353,7 +353,7 @@ fn the_command_line_goes_before_the_scenario() {
         (&own["settings"]["loss"], &own["seed"]),
         (&0.25.into(), &3.into())
     );
-    let options = "--urgency due --allocator auction --objective minimax --topology 20 --loss 0 --seed 4";
+    let options = "--priority due --algorithm auction --objective minimax --topology 20 --loss 0 --seed 4";
     let other = told(options);
     assert_eq!(other["settings"]["topology"], "20");
     assert_eq!(other["settings"]["allocator"], "auction");

@@ -3,8 +3,8 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use fleet_examples::readers::{self, Options};
-use fleet_examples::scenario::{Reveal, Scenario};
+use fleet_simulator::readers::{self, Options};
+use fleet_simulator::scenario::{Reveal, Scenario};
 use serde_json::Value;
 
 use crate::program::{Ended, folder, run};

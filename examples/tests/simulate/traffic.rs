@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use fleet_examples::simulate::Simulation;
+use fleet_simulator::simulate::Simulation;
 use serde_json::{Value, json};
 
 use crate::program::{Ended, folder, run};

@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use fleet_examples::simulate::Simulation;
+use fleet_simulator::simulate::Simulation;
 use serde_json::Value;
 
 use crate::program::{Ended, folder, run};

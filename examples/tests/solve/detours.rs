@@ -1,6 +1,6 @@
 //! In a table a detour may be the shorter way, so that a route gets longer when it loses a stop.
 
-use fleet_examples::instances::{Format, Goal, Method, Problem, Rounding};
+use fleet_simulator::instances::{Format, Goal, Method, Problem, Rounding};
 use rand::rngs::Xoshiro256PlusPlus;
 use rand::{RngExt, SeedableRng};
 

@@ -1,7 +1,7 @@
 //! What solutions are judged by, where only time counts.
 
 use fleet_core::allocate::search::{Robot, Solution, Stop, Task};
-use fleet_examples::instances::{Format, Goal, Instance, check};
+use fleet_simulator::instances::{Format, Goal, Instance, check};
 
 /// A robot, and two tasks on one side of it that take 2 seconds each: the near one is due early, the far one late.
 fn line() -> Instance {

@@ -3,7 +3,7 @@
 use std::fs;
 
 use fleet_core::allocate::search::Solution;
-use fleet_examples::instances::{Format, Instance, Problem, Rounding};
+use fleet_simulator::instances::{Format, Instance, Problem, Rounding};
 use serde_json::Value;
 
 use crate::program::{folder, run};
@@ -303,7 +303,7 @@ fn what_is_not_obeyed_is_named() {
             "names 2 tasks, but 1 follow",
         ),
     ];
-    let team = fleet_examples::instances::Team::parse("1\n0 0 0 1\n").unwrap();
+    let team = fleet_simulator::instances::Team::parse("1\n0 0 0 1\n").unwrap();
     let vrplib = vrplib.map(|(text, says)| (Format::Vrplib, text, says));
     for (format, text, says) in vrplib.into_iter().chain(others) {
         let wrong = Problem::parse(&text, format, Some(&team), Rounding::None).expect_err(&text);

@@ -168,18 +168,6 @@ pub fn run_storm_with_allocator(
     run(storm, Invariants::new(storm), &sim, observer)
 }
 
-#[doc(hidden)]
-#[deprecated(note = "use `run_storm`")]
-pub fn weather(storm: &Storm) -> Verdict {
-    run_storm(storm)
-}
-
-#[doc(hidden)]
-#[deprecated(note = "use `run_storm_with`")]
-pub fn weather_with(storm: &Storm, observer: &mut dyn Observer) -> Verdict {
-    run_storm_with(storm, observer)
-}
-
 /// The same for a storm with human errors.
 pub(super) fn run_with_human_errors(case: &Astray, observer: &mut dyn Observer) -> Verdict {
     let storm = &case.storm;

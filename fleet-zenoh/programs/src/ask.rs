@@ -44,70 +44,6 @@ const WAY: Duration = Duration::from_millis(200);
 /// How long the others are waited for once one has answered, where all are asked.
 const OTHERS: Duration = Duration::from_millis(500);
 
-/// The kind of a question to the orchestrators.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[deprecated(note = "use `fleet_site::protocol::Verb`")]
-pub enum Verb {
-    /// Submits tasks. The answer comes when a majority of the orchestrators has them.
-    Submit,
-    /// Cancels tasks. The answer comes when each has ended.
-    Cancel,
-    /// Takes robots out of service, or back into it.
-    Drain,
-    /// Lists the tasks.
-    List,
-    /// Asks for the state of the orchestrators, the robots and the tasks.
-    Status,
-    /// Asks why a task went to its robot, or why it waits.
-    Explain,
-    /// Lets other robots have the tasks that wait for their lost robot.
-    Reopen,
-    /// Pauses tasks, and halts robots.
-    Pause,
-    /// Resumes paused tasks and halted robots.
-    Resume,
-    /// Makes robots stand still.
-    Halt,
-}
-
-#[allow(deprecated)]
-impl Verb {
-    const ALL: [(Verb, protocol::Verb); 10] = [
-        (Verb::Submit, protocol::Verb::Submit),
-        (Verb::Cancel, protocol::Verb::Cancel),
-        (Verb::Drain, protocol::Verb::Drain),
-        (Verb::List, protocol::Verb::List),
-        (Verb::Status, protocol::Verb::Status),
-        (Verb::Explain, protocol::Verb::Explain),
-        (Verb::Reopen, protocol::Verb::Reopen),
-        (Verb::Pause, protocol::Verb::Pause),
-        (Verb::Resume, protocol::Verb::Resume),
-        (Verb::Halt, protocol::Verb::Halt),
-    ];
-
-    fn current(self) -> protocol::Verb {
-        Verb::ALL[self as usize].1
-    }
-
-    /// Returns the name of the verb in Zenoh keys.
-    pub fn name(self) -> &'static str {
-        self.current().name()
-    }
-
-    /// Returns whether the verb changes the fleet. The other verbs only read.
-    pub fn is_order(self) -> bool {
-        self.current().is_order()
-    }
-
-    /// Returns the verb and the caller that a Zenoh key names.
-    pub fn of(key: &str) -> Option<(Verb, &str)> {
-        let (verb, caller) = protocol::Verb::of(key)?;
-        Verb::ALL
-            .into_iter()
-            .find_map(|(old, current)| (current == verb).then_some((old, caller)))
-    }
-}
-
 /// The key of all questions to a fleet.
 pub fn questions(fleet: &FleetId) -> String {
     format!("fleet/{fleet}/ask/*/*")
@@ -250,45 +186,6 @@ pub struct Client {
     pub caller: String,
     /// How long the client waits for an answer.
     pub within: Duration,
-}
-
-/// The questions of earlier releases, as plain JSON.
-#[allow(deprecated)]
-impl Client {
-    /// Asks all orchestrators, and returns the first answer that is no refusal.
-    ///
-    /// # Errors
-    /// If there is none in time, or it was refused.
-    #[deprecated(note = "use `Client::request`")]
-    pub fn ask(&self, verb: Verb, question: &Value) -> Result<Value, AskError> {
-        self.seek(verb, question, |_| true)
-    }
-
-    /// Asks all orchestrators. Returns the first answer that `best` accepts, or else any that is no refusal.
-    ///
-    /// # Errors
-    /// As [`ask`](Self::ask).
-    #[deprecated(note = "use `Client::request`")]
-    pub fn seek(
-        &self,
-        verb: Verb,
-        question: &Value,
-        best: impl Fn(&Value) -> bool,
-    ) -> Result<Value, AskError> {
-        let best = |answer: &Received<IgnoredAny>| best(answer.json());
-        self.best_at(&self.address("ask", verb.current(), None), question, best)
-            .map(Received::into_json)
-    }
-
-    /// All good answers that come within half a second of the first, one of each orchestrator that gives its name.
-    ///
-    /// # Errors
-    /// As [`ask`](Self::ask).
-    #[deprecated(note = "use `Client::request_all`")]
-    pub fn all(&self, verb: Verb, question: &Value) -> Result<Vec<Value>, AskError> {
-        let answers = self.all_at::<IgnoredAny>(&self.address("ask", verb.current(), None), question)?;
-        Ok(answers.into_iter().map(Received::into_json).collect())
-    }
 }
 
 impl Client {
@@ -635,25 +532,5 @@ mod tests {
                 .unwrap_err()
                 .again
         );
-    }
-
-    #[test]
-    #[allow(deprecated)]
-    fn each_deprecated_verb_keeps_its_name() {
-        for (verb, _) in Verb::ALL {
-            assert_eq!(verb.name(), format!("{verb:?}").to_lowercase());
-        }
-    }
-
-    #[test]
-    #[allow(deprecated)]
-    fn who_asks_what_is_read_from_the_key() {
-        assert_eq!(
-            Verb::of("fleet/f/ask/submit/alice"),
-            Some((Verb::Submit, "alice"))
-        );
-        assert_eq!(Verb::of("fleet/f/ask/steal/alice"), None);
-        assert_eq!(Verb::of("fleet/f/ask/submit/a b"), None);
-        assert_eq!(Verb::of("submit"), None);
     }
 }

@@ -22,7 +22,6 @@ pub mod cli;
 mod crypto;
 pub mod ctl;
 pub mod demo;
-mod deprecated;
 mod events;
 mod feed;
 mod fleet_settings;
@@ -67,16 +66,10 @@ use std::io::{self, Read};
 use std::path::Path;
 use std::thread::{self, JoinHandle};
 
-pub use deprecated::{choices, settings};
-pub use fleet_site::{Wrong, tasks};
-pub use fleet_zenoh::site::node;
+pub use fleet_site::Wrong;
+use fleet_site::tasks;
+use fleet_zenoh::site::node;
 use fleet_zenoh::site::shared::{access, keys};
-
-#[doc(hidden)]
-#[deprecated(note = "use `requests`")]
-pub mod desk {
-    pub use crate::requests::{Identity, Inbox as Tray, Opening, RequestServer as Desk, Scribe, opening};
-}
 
 /// Ends a program: what went wrong goes to the standard error, and the exit code says that something did.
 pub fn exit(result: Result<(), String>) -> std::process::ExitCode {

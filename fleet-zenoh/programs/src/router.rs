@@ -6,8 +6,6 @@ use std::time::Duration;
 
 use zenoh::Wait;
 
-#[allow(deprecated)]
-pub use crate::deprecated::entry::run_router as run;
 use crate::health::{Monitoring, Program};
 use crate::setup::{Settings, warn_of_missing_address};
 use crate::{links, say};

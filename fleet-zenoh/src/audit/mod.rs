@@ -27,10 +27,6 @@ const QUEUE: usize = 1_024;
 /// How long the last handle waits until all is written.
 const END: Duration = Duration::from_secs(2);
 
-#[doc(hidden)]
-#[deprecated(note = "use `AuditRecord`")]
-pub type Entry = AuditRecord;
-
 /// How large an audit file gets, and how many are kept.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]

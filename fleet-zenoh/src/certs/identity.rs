@@ -34,16 +34,6 @@ impl Role {
     /// The verbs of the orders that a [submitter](Self::Submitter) may give.
     pub const SUBMITTER_ORDERS: &[&str] = &["submit", "change", "cancel"];
 
-    /// The first five roles.
-    #[deprecated(note = "use `Role::all`, which has the later roles too")]
-    pub const ALL: [Role; 5] = [
-        Role::Robot,
-        Role::Orchestrator,
-        Role::Router,
-        Role::Operator,
-        Role::Observer,
-    ];
-
     /// Returns all roles.
     pub fn all() -> impl Iterator<Item = Role> {
         use Role::{Observer, Operator, Orchestrator, Robot, Router, Submitter};

@@ -21,7 +21,6 @@ use std::path::Path;
 use fleet_maps::{Format as MapFormat, SiteMap};
 
 pub use error::{Origin, ReadError};
-pub use fleet_site::fleet_settings as settings;
 
 pub(crate) use size::{MOST_ROBOTS, fleet_size};
 pub(crate) use source::{Source, position, stem};

@@ -81,8 +81,8 @@ macro_rules! shown {
 }
 shown!(Strategy, Allocator, UrgencyChoice);
 
-/// The name that a choice had in the first build: programs that read the JSON of a run compare with it.
-pub fn first_name(choice: &impl ValueEnum) -> String {
+/// The alias of a choice, or its name if it has none. Scenario files may have the alias, and the JSON of a run shows it.
+fn short_name(choice: &impl ValueEnum) -> String {
     let value = choice.to_possible_value();
     let names = value.iter().flat_map(|value| value.get_name_and_aliases());
     names.last().unwrap_or_default().to_owned()
@@ -342,11 +342,11 @@ pub struct Settings {
     pub strategy: String,
     /// The name of the algorithm that gave tasks to robots.
     pub algorithm: String,
-    /// The [older, shorter name](first_name) of the algorithm, which is `auction` or `plan`.
+    /// The older, shorter name of the algorithm, which is `auction` or `plan`.
     pub allocator: String,
     /// The name of the priority scheme.
     pub priority: String,
-    /// The [older, shorter name](first_name) of the priority scheme, which is `ageing`, `classes` or `due`.
+    /// The older, shorter name of the priority scheme, which is `ageing`, `classes` or `due`.
     pub urgency: String,
     /// The objective: the name of a preset, or weights.
     pub objective: String,
@@ -375,9 +375,9 @@ impl Choices {
             pattern: pattern.map_or("none", |pattern| pattern.name()).into(),
             strategy: self.strategy.unwrap_or_default().to_string(),
             algorithm: self.allocator.unwrap_or_default().to_string(),
-            allocator: first_name(&self.allocator.unwrap_or_default()),
+            allocator: short_name(&self.allocator.unwrap_or_default()),
             priority: self.urgency.unwrap_or_default().to_string(),
-            urgency: first_name(&self.urgency.unwrap_or_default()),
+            urgency: short_name(&self.urgency.unwrap_or_default()),
             objective: self.objective.clone().unwrap_or_default().to_string(),
             topology: topology_name(&self.topology(scenario)),
             fading: fading_name(faults.fading),

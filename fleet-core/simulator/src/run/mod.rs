@@ -8,7 +8,7 @@ mod recorder;
 mod summary;
 mod trace;
 
-pub use choices::{Allocator, Choices, ObjectiveChoice, Settings, Strategy, UrgencyChoice, first_name};
+pub use choices::{Allocator, Choices, ObjectiveChoice, Settings, Strategy, UrgencyChoice};
 pub use fleet_live::run::{Class, Compute, Messages, Spread, Tasks, clock, report_of_history, tell_history};
 pub use recorder::Recorder;
 pub(crate) use summary::results;

@@ -94,11 +94,11 @@ pub(crate) struct Args {
     strategy: Option<Strategy>,
 
     /// How a coordinator gives tasks to robots [default: the scenario's, else auction-based].
-    #[arg(long = "algorithm", alias = "allocator", value_enum)]
+    #[arg(long = "algorithm", value_enum)]
     allocator: Option<Allocator>,
 
     /// Which task goes first [default: the scenario's, else urgency-based].
-    #[arg(long = "priority", alias = "urgency", value_enum)]
+    #[arg(long = "priority", value_enum)]
     urgency: Option<UrgencyChoice>,
 
     /// What a good plan is, a name or weights [default: the scenario's, else balanced].

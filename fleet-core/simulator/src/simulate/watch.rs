@@ -7,11 +7,12 @@ use std::time::{Duration, Instant};
 
 use fleet_core::sim::{Happening, Invariants, Observer, Sim};
 use fleet_core::{NodeId, Time};
+use fleet_site::events::Options;
 use indicatif::ProgressBar;
 
 use super::figures::Waits;
 use super::input::Input;
-use crate::events::{Options, SimulatedLog};
+use crate::events::SimulatedLog;
 use crate::run::{Recorder, Trace, clock};
 use crate::scenario::{Reveal, Scenario};
 use crate::study;

@@ -178,7 +178,7 @@ impl Settings {
     }
 
     /// Creates the settings of an empty file, but with this `config` and `zone`.
-    pub fn new(config: Config, zone: TimeZone) -> Self {
+    fn new(config: Config, zone: TimeZone) -> Self {
         Settings {
             derived_leases: None,
             fleet: "fleet".into(),

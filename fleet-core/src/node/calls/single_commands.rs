@@ -24,9 +24,12 @@ use crate::travel::Travel;
 
 // The documentation of these commands is on `Turn`.
 impl Node {
-    #[doc(hidden)]
-    #[deprecated(note = "use `Node::give_order`, or `Turn::submit`")]
-    pub fn submit(&mut self, now: Time, task: Task, travel: &mut dyn Travel) -> Result<(), SubmitError> {
+    pub(crate) fn submit(
+        &mut self,
+        now: Time,
+        task: Task,
+        travel: &mut dyn Travel,
+    ) -> Result<(), SubmitError> {
         self.note(|| Input::Submit(now, task.clone().into()));
         if let Some(fellow) = self.crowding_fellow(&task) {
             return Err(SubmitError::TeamTooNear(fellow));
@@ -47,16 +50,17 @@ impl Node {
         Ok(())
     }
 
-    #[doc(hidden)]
-    #[deprecated(note = "use `Node::give_order`, or `Turn::cancel`")]
-    pub fn cancel(&mut self, now: Time, task: TaskId, travel: &mut dyn Travel) -> Result<bool, SubmitError> {
+    pub(crate) fn cancel(
+        &mut self,
+        now: Time,
+        task: TaskId,
+        travel: &mut dyn Travel,
+    ) -> Result<bool, SubmitError> {
         self.note(|| Input::Cancel(now, task));
         self.command(now, travel, |coordinator, cx| coordinator.cancel(task, cx))
     }
 
-    #[doc(hidden)]
-    #[deprecated(note = "use `Node::give_order`, or `Turn::pause`")]
-    pub fn pause(
+    pub(crate) fn pause(
         &mut self,
         now: Time,
         task: TaskId,
@@ -67,18 +71,19 @@ impl Node {
         self.command(now, travel, |coordinator, cx| coordinator.pause(task, rest, cx))
     }
 
-    #[doc(hidden)]
-    #[deprecated(note = "use `Node::give_order`, or `Turn::reopen`")]
-    pub fn reopen(&mut self, now: Time, task: TaskId, travel: &mut dyn Travel) -> Result<bool, SubmitError> {
+    pub(crate) fn reopen(
+        &mut self,
+        now: Time,
+        task: TaskId,
+        travel: &mut dyn Travel,
+    ) -> Result<bool, SubmitError> {
         self.note(|| Input::Reopen(now, task));
         self.command(now, travel, |coordinator, cx| {
             coordinator.give_to_others(task, cx)
         })
     }
 
-    #[doc(hidden)]
-    #[deprecated(note = "use `Node::give_order`, or `Turn::drain`")]
-    pub fn drain(
+    pub(crate) fn drain(
         &mut self,
         now: Time,
         robot: RobotId,
@@ -92,9 +97,7 @@ impl Node {
         })
     }
 
-    #[doc(hidden)]
-    #[deprecated(note = "use `Node::give_order`, or `Turn::halt`")]
-    pub fn halt(
+    pub(crate) fn halt(
         &mut self,
         now: Time,
         robot: RobotId,
@@ -105,9 +108,7 @@ impl Node {
         self.with(now, travel, |node, cx| node.halts().set_flag(robot, halt, cx))
     }
 
-    #[doc(hidden)]
-    #[deprecated(note = "use `Node::give_order`, or `Turn::change_task`")]
-    pub fn change_task(
+    pub(crate) fn change_task(
         &mut self,
         now: Time,
         task: TaskId,
@@ -132,9 +133,7 @@ impl Node {
         })
     }
 
-    #[doc(hidden)]
-    #[deprecated(note = "use `Node::give_order`, or `Turn::clear_load`")]
-    pub fn clear_load(
+    pub(crate) fn clear_load(
         &mut self,
         now: Time,
         robot: RobotId,
@@ -151,9 +150,7 @@ impl Node {
         })
     }
 
-    #[doc(hidden)]
-    #[deprecated(note = "use `Node::give_order`, or `Turn::deliver_load`")]
-    pub fn deliver_load(
+    pub(crate) fn deliver_load(
         &mut self,
         now: Time,
         robot: RobotId,
@@ -167,9 +164,7 @@ impl Node {
         })
     }
 
-    #[doc(hidden)]
-    #[deprecated(note = "use `Node::give_order`, or `Turn::free_resources`")]
-    pub fn free_resources(
+    pub(crate) fn free_resources(
         &mut self,
         now: Time,
         robot: RobotId,
@@ -194,9 +189,7 @@ impl Node {
         }))
     }
 
-    #[doc(hidden)]
-    #[deprecated(note = "use `Node::give_order`, or `Turn::send_to_charge`")]
-    pub fn send_to_charge(
+    pub(crate) fn send_to_charge(
         &mut self,
         now: Time,
         robot: RobotId,
@@ -218,9 +211,7 @@ impl Node {
         })
     }
 
-    #[doc(hidden)]
-    #[deprecated(note = "use `Node::give_order`, or `Turn::order_floor`")]
-    pub fn order_floor(
+    pub(crate) fn order_floor(
         &mut self,
         now: Time,
         order: FloorOrder,
@@ -240,9 +231,7 @@ impl Node {
         })
     }
 
-    #[doc(hidden)]
-    #[deprecated(note = "use `Node::give_order`, or `Turn::confirm_orders`")]
-    pub fn confirm_orders(
+    pub(crate) fn confirm_orders(
         &mut self,
         now: Time,
         subjects: &[Subject],

@@ -16,8 +16,8 @@ use crate::travel::Travel;
 
 /// A node for one turn of a control loop, with the time and the map that its commands need.
 ///
-/// [`Driver::turn`](crate::Driver::turn) and [`Node::turn`] make one. Each method is the method of [`Node`] with the
-/// same name. It passes on `now` and `travel`, so that you give only what is new.
+/// [`Driver::turn`](crate::Driver::turn) and [`Node::turn`] make one. Each method passes `now` and `travel` on to the
+/// node, so that you give only what is new.
 ///
 /// Make a turn, use it at once, and drop it: `now` does not go on by itself. Make a new one after anything that may
 /// take long, such as a step of the robot. Messages that a command causes are sent with the next
@@ -63,7 +63,6 @@ pub struct Turn<'a> {
 /// # Single commands
 /// These are the commands of an [order](Node::give_order), each by itself. They act at once, at this witness, and it is left to you to
 /// repeat them until a majority has stored their effect.
-#[expect(deprecated, reason = "only the calls on `Node` itself are")]
 impl Turn<'_> {
     /// Gives the fleet a task. Any witness takes it, also one that does not lead.
     ///

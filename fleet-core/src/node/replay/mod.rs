@@ -24,7 +24,7 @@ use crate::travel::Travel;
 /// let (id, task) = (NodeId::from_u128(100), TaskId::from_u128(7));
 /// let mut node = Node::recording_coordinator(Config::new(id), id, 1)?;
 /// let spec = TaskSpec::new(task, vec![Stop::at(Place::at(2.0, 0.0))]);
-/// node.submit(Time::ZERO, Task::new(spec)?, &mut Euclidean)?;
+/// node.turn(Time::ZERO, &mut Euclidean).submit(Task::new(spec)?)?;
 /// while node.poll_output().is_some() {}
 ///
 /// let mut replay = Replay::default();
@@ -126,7 +126,6 @@ impl Replay {
         events
     }
 
-    #[expect(deprecated, reason = "recordings have these calls")]
     fn apply(&mut self, input: Input<'_>, config: Option<&Config>, travel: &mut dyn Travel) -> Option<()> {
         let node = &mut self.node;
         // The results of commands are dropped: the recorded node has refused the same commands.

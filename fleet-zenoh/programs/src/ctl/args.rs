@@ -215,7 +215,7 @@ pub(crate) enum Command {
 
 /// The arguments of `fleetctl submit`.
 #[derive(clap::Args, Clone)]
-pub struct Submit {
+pub(crate) struct Submit {
     /// The file, or - for the standard input
     #[arg(value_name = "FILE", default_value = "-")]
     pub file: PathBuf,
@@ -236,7 +236,7 @@ pub struct Submit {
 /// The arguments of `fleetctl pause` and `resume`.
 #[derive(clap::Args, Clone)]
 #[group(id = "whom", required = true, multiple = true)]
-pub struct Pause {
+pub(crate) struct Pause {
     /// The tasks to pause or resume
     #[arg(value_name = "TASK", group = "whom")]
     pub tasks: Vec<String>,
@@ -251,7 +251,7 @@ pub struct Pause {
 /// The robots of `fleetctl halt`.
 #[derive(clap::Args, Clone)]
 #[group(id = "whom", required = true, multiple = true)]
-pub struct Halt {
+pub(crate) struct Halt {
     /// The robots to halt
     #[arg(value_name = "ROBOT", group = "whom")]
     pub robots: Vec<String>,
@@ -285,7 +285,7 @@ pub(crate) struct ResumeArgs {
 
 /// Several robots at once.
 #[derive(clap::Args, Clone)]
-pub struct Group {
+pub(crate) struct Group {
     /// All robots that have these abilities
     #[arg(
         long = "ability",
@@ -304,7 +304,7 @@ pub struct Group {
 
 /// Two corners of a rectangle.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub struct Region(pub [f64; 4]);
+pub(crate) struct Region(pub [f64; 4]);
 
 impl FromStr for Region {
     type Err = &'static str;
@@ -325,7 +325,7 @@ pub(super) fn numbers<const N: usize>(text: &str) -> Option<[f64; N]> {
 
 /// The arguments of `fleetctl drain`.
 #[derive(clap::Args, Clone)]
-pub struct Drain {
+pub(crate) struct Drain {
     /// The robots to take out of service
     #[arg(value_name = "ROBOT", required_unless_present = "all", conflicts_with = "all")]
     pub robots: Vec<String>,
@@ -345,7 +345,7 @@ pub struct Drain {
 
 /// What becomes of the tasks of a robot that leaves service.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, ValueEnum)]
-pub enum How {
+pub(crate) enum How {
     /// The robot finishes all its tasks
     Finish,
     /// The robot finishes what it has begun, and gives back the rest

@@ -21,7 +21,7 @@ const ADMIT: &str = "to admit it, run fleetctl certs publish. That is enough for
 
 /// The arguments of `fleetctl certs`.
 #[derive(clap::Args, Clone)]
-pub struct Certs {
+pub(crate) struct Certs {
     /// The folder of the authority; its key must not leave it
     #[arg(
         long,
@@ -38,7 +38,7 @@ pub struct Certs {
 
 /// The commands of `fleetctl certs`.
 #[derive(Subcommand, Clone)]
-pub enum Verb {
+pub(crate) enum Verb {
     /// Create an authority for the fleet
     Init,
     /// Issue a certificate to somebody who has none
@@ -93,7 +93,7 @@ pub enum Verb {
 
 /// The holder of a certificate.
 #[derive(clap::Args, Clone)]
-pub struct Whose {
+pub(crate) struct Whose {
     /// robot, orchestrator, router, operator, submitter or observer
     #[arg(value_name = "ROLE")]
     role: Role,

@@ -10,7 +10,7 @@ use crate::out::outln;
 
 /// The arguments of `fleetctl health`.
 #[derive(clap::Args, Clone)]
-pub struct Health {
+pub(crate) struct Health {
     /// Show all checks of this robot or other program
     #[arg(value_name = "NODE")]
     node: Option<String>,

@@ -17,8 +17,7 @@ use crate::setup::{Common, Settings};
 
 /// What to do with keys.
 #[derive(Subcommand, Clone)]
-#[non_exhaustive]
-pub enum Keys {
+pub(crate) enum Keys {
     /// Create a key file that only its owner can read
     New {
         /// The key file

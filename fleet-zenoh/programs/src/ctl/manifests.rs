@@ -17,7 +17,7 @@ const LIST: &str = ".written";
 /// Which site, and where its files go.
 #[derive(clap::Args, Clone)]
 #[command(next_help_heading = "Manifests")]
-pub struct Manifests {
+pub(crate) struct Manifests {
     /// A placement file, or a pattern: single-robot, robot-edge, robot-cloud, fleet
     site: PathBuf,
     /// The folder for the files

@@ -19,14 +19,14 @@ const SHOWN: usize = 20;
 
 /// What can be done with a map.
 #[derive(Subcommand, Clone)]
-pub enum Map {
+pub(crate) enum Map {
     /// Show what is read from a map, in numbers and as a picture
     Check(Check),
 }
 
 /// The flags of `map check`.
 #[derive(Args, Clone)]
-pub struct Check {
+pub(crate) struct Check {
     /// A Nav2 map or route graph, LIF, an Open-RMF building, site or graph, an openTCS plant model, a MovingAI map, a road
     /// map, a site file, or a settings file that names a map; by default the map of the settings
     file: Option<PathBuf>,

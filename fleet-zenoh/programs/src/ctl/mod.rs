@@ -4,7 +4,6 @@ mod args;
 mod asker;
 mod certs;
 mod change;
-mod deprecated;
 mod drain;
 mod estimate;
 mod events;
@@ -37,8 +36,6 @@ use serde_json::Value;
 
 use args::CommandLine;
 use asker::Asker;
-#[allow(deprecated)]
-pub use deprecated::{Args, Verb as Command};
 
 use crate::Wrong;
 use crate::ask::{AskError, Client};
@@ -103,15 +100,6 @@ pub fn main() -> ExitCode {
 }
 
 /// Does what the command line says.
-///
-/// # Errors
-/// As [`Failure`] has it.
-#[deprecated(note = "call `main`, or run the program")]
-#[allow(deprecated)]
-pub fn run(args: &Args) -> Result<(), Failure> {
-    obey(&args.into())
-}
-
 fn obey(args: &CommandLine) -> Result<(), Failure> {
     use args::Command;
 

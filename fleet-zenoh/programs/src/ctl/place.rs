@@ -15,7 +15,7 @@ use crate::placement::{PlacedSite, source};
 /// Which site, and what to show of it.
 #[derive(clap::Args, Clone)]
 #[command(next_help_heading = "Placement")]
-pub struct Place {
+pub(crate) struct Place {
     /// A placement file, or a pattern: single-robot, robot-edge, robot-cloud, fleet
     site: PathBuf,
     /// Show the fallback for the loss of this machine, or of the link between two machines

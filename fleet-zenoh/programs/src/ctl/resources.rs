@@ -9,7 +9,7 @@ use crate::out::outln;
 
 /// What to do with resources. Without a command they are listed.
 #[derive(clap::Args, Clone)]
-pub struct Resources {
+pub(crate) struct Resources {
     #[command(subcommand)]
     command: Option<Command>,
 }

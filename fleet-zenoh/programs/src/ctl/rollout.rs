@@ -20,7 +20,7 @@ const DAYS: i32 = 90;
 
 /// What can be done about updates.
 #[derive(Subcommand, Clone)]
-pub enum Rollout {
+pub(crate) enum Rollout {
     /// Print the public half of a signing key, and make the key if the file does not exist; works offline
     Key {
         /// The private key, Ed25519 in PEM

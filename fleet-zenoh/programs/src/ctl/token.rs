@@ -14,7 +14,7 @@ use crate::{Wrong, node};
 
 /// How long a token is valid.
 #[derive(clap::Args, Clone)]
-pub struct Token {
+pub(crate) struct Token {
     /// Hours until the token expires. It also ends with your certificate
     #[arg(long, default_value = "12", value_parser = hours)]
     hours: Duration,

@@ -4,7 +4,6 @@ mod certs;
 mod children;
 mod client;
 mod deliveries;
-mod deprecated;
 mod floor;
 mod kills;
 mod news;
@@ -30,8 +29,6 @@ use crate::setup::Common;
 use crate::setup::Strategy;
 use crate::{cli, names, node, say, stop};
 use children::{Children, ORCHESTRATORS};
-#[allow(deprecated)]
-pub use deprecated::Args;
 use floor::Floor;
 use news::News;
 use report::Report;
@@ -148,15 +145,6 @@ pub fn main() -> ExitCode {
 }
 
 /// Starts the demo's fleet, submits its tasks, and checks the result.
-///
-/// # Errors
-/// If it cannot begin, takes too long, or a promise did not hold.
-#[deprecated(note = "call `main`, or run the program")]
-#[allow(deprecated)]
-pub fn run(args: &Args) -> Result<(), String> {
-    play(&args.into())
-}
-
 fn play(args: &DemoFlags) -> Result<(), String> {
     say::begin();
     let stop = stop::when_told(false)?;

@@ -21,8 +21,6 @@ use fleet_site::traffic::SiteRules;
 use fleet_zenoh::site::shared::traffic;
 use fleet_zenoh::{Presence, Runner, Seat, Tls, Turn, monotonic};
 
-#[allow(deprecated)]
-pub use crate::deprecated::entry::run_orchestrator as run;
 use crate::feed::{self, Feeds};
 use crate::health::{Monitoring, Program};
 use crate::map::{self, Planner, SiteMap};

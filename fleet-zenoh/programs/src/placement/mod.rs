@@ -14,8 +14,6 @@ pub(crate) use follow::Following;
 pub use follow::{PlacementArgs, PlacementTable, connect};
 
 use crate::Wrong;
-#[allow(deprecated)]
-pub use crate::deprecated::entry::client;
 
 /// A site with its placement.
 #[derive(Debug)]

@@ -206,12 +206,6 @@ impl Opening {
         self.inbox.clone()
     }
 
-    #[doc(hidden)]
-    #[deprecated(note = "use `Opening::inbox`")]
-    pub fn tray(&self) -> Inbox {
-        self.inbox()
-    }
-
     /// Answers questions from now on.
     ///
     /// # Errors

@@ -20,8 +20,6 @@ use fleet_zenoh::site::shared::news::draining;
 use tracing::warn;
 
 use crate::body::{Adapter, Body, MapCheck, PoseLog, Ros2, Socket, Verdicts};
-#[allow(deprecated)]
-pub use crate::deprecated::entry::{run, run_on, run_with_installer};
 use crate::health::{Monitoring, Program};
 use crate::links::Neighbours;
 use crate::log::Log;

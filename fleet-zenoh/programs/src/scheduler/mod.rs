@@ -21,8 +21,6 @@ use zenoh::Wait;
 use zenoh::handlers::RingChannel;
 use zenoh::query::Query;
 
-#[allow(deprecated)]
-pub use crate::deprecated::entry::run_scheduler as run;
 use crate::health::{Monitoring, Program};
 use crate::map::{self, Planner};
 use crate::metrics::Counters;

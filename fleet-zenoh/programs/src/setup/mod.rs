@@ -67,15 +67,15 @@ pub struct Settings {
 /// The tables of a settings file that only the programs use. [`SettingsFile`] refuses unknown ones.
 #[derive(Default, Deserialize)]
 #[serde(default)]
-pub(crate) struct Tables {
-    pub(crate) events: EventsTable,
-    pub(crate) placement: PlacementTable,
-    pub(crate) health: HealthTable,
-    pub(crate) ros2: Option<Ros2Table>,
-    pub(crate) update: Option<UpdateTable>,
-    pub(crate) reports: Option<ReportsTable>,
-    pub(crate) webhook: Vec<WebhookTable>,
-    pub(crate) vda5050: Vda5050Table,
+struct Tables {
+    events: EventsTable,
+    placement: PlacementTable,
+    health: HealthTable,
+    ros2: Option<Ros2Table>,
+    update: Option<UpdateTable>,
+    reports: Option<ReportsTable>,
+    webhook: Vec<WebhookTable>,
+    vda5050: Vda5050Table,
 }
 
 impl Settings {
@@ -112,7 +112,7 @@ impl Settings {
         Settings::of(file, tables)
     }
 
-    pub(crate) fn of(mut file: SettingsFile, tables: Tables) -> Result<Self, Wrong> {
+    fn of(mut file: SettingsFile, tables: Tables) -> Result<Self, Wrong> {
         session::take_fleet(&mut file);
         let metrics = file.metrics.as_deref().map(fleet_live::http::address).transpose();
         let site = site::Settings::of(file)?;
@@ -231,6 +231,13 @@ mod tests {
         assert_eq!(reports.to.to_string(), "/var/fleet/reports");
         assert_eq!((reports.rate, reports.keep.bytes), (50_000, 64 << 20));
         assert_eq!(reports.every, Duration::from_secs(60));
+    }
+
+    #[test]
+    fn recorded_settings_for_reports_mean_what_they_meant() {
+        let settings = Settings::parse(include_str!("../../tests/formats/orchestrator.toml"));
+        let reports = settings.unwrap().reports.unwrap();
+        assert_eq!((reports.rate, reports.keep.bytes), (40_000, 32 << 20));
     }
 
     #[test]

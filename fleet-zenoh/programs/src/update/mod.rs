@@ -20,7 +20,7 @@ use std::path::{Path, PathBuf};
 pub(crate) use service::{Service, restart};
 pub use settings::UpdateTable;
 
-/// Installs versions on a robot. Give your own to [`run_with_installer`](crate::robot::run_with_installer).
+/// Installs versions on a robot. Give your own to [`robot::serve`](crate::robot::serve).
 ///
 /// The methods may block. `install` and `revert` run only while the robot is drained, safe and charged. Errors are shown to
 /// the operator.

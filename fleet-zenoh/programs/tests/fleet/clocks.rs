@@ -51,7 +51,7 @@ fn an_hour_ahead() -> Option<[(&'static str, String); 3]> {
 }
 
 fn in_minutes(minutes: u64) -> String {
-    let now: UtcTime = fleet_deploy::node::utc();
+    let now: UtcTime = fleet_zenoh::site::node::utc();
     (now + std::time::Duration::from_secs(minutes * 60)).to_string()
 }
 
@@ -92,7 +92,7 @@ fn clocks_that_are_wrong_or_set_cost_no_task_and_give_none_to_two() {
     fleet.submit(10);
     fleet.ends_well_by(ahead);
     let first = fs::read_to_string(fleet.log(&robot(1))).unwrap();
-    let now = fleet_deploy::node::utc().as_secs_f64();
+    let now = fleet_zenoh::site::node::utc().as_secs_f64();
     let at = first.split_once("\"at\":").unwrap().1.split_once(',').unwrap().0;
     assert!(
         at.parse::<f64>().unwrap() > now + 80_000.0,
@@ -236,6 +236,6 @@ fn an_orchestrator_whose_clock_is_days_ahead_reads_a_time_as_one_of_the_fleets_d
         assert_eq!(answer.accepted, ["t"]);
     }
     let state = client.request(&Explain::new("t")).unwrap().into_json();
-    let days = (state["release"].as_f64().unwrap() - fleet_deploy::node::utc().as_secs_f64()) / 86_400.0;
+    let days = (state["release"].as_f64().unwrap() - fleet_zenoh::site::node::utc().as_secs_f64()) / 86_400.0;
     assert!(days.abs() < 1.5, "{state}");
 }

@@ -150,7 +150,7 @@ fn a_journal_of_the_first_release_opens_with_a_key() {
         &data,
     );
     let open = |keys: &str| {
-        fleet_deploy::node::journal_with_keys(&data, "orchestrator-1", keys.parse().unwrap())
+        fleet_zenoh::site::node::journal_with_keys(&data, "orchestrator-1", keys.parse().unwrap())
             .map(|(_, kept)| kept.entries)
     };
     let entries = open(&"e".repeat(64)).unwrap();

@@ -10,6 +10,7 @@ use std::time::{Duration, Instant};
 use fleet_core::{Place, Pose, Stop, Task};
 use fleet_deploy::body::{Body, Doing, Target};
 use fleet_deploy::map::RobotMap;
+use fleet_deploy::setup::Settings;
 use serde_json::{Value, json};
 
 use crate::left_out;
@@ -262,19 +263,17 @@ impl Body for Own {
 }
 
 #[test]
-#[allow(deprecated)] // programs that were written for these types must go on working
 fn a_body_of_ones_own_stays_on_its_level_and_gets_headings() {
-    use fleet_deploy::settings::{File, Settings};
-
     static STOP: AtomicBool = AtomicBool::new(false);
     let fleet = fleet_on("map-own", &sample("floors.toml"));
-    let mut file = File::read(&fleet.folder.join("fleet.toml")).unwrap();
-    (file.robot.id, file.robot.level) = (Some("own".into()), Some("upper".into()));
-    file.data = Some(fleet.folder.join("data"));
-    let settings = Settings::of(file).unwrap();
-    let (map, (tell, goals)) = (RobotMap::open(&settings).unwrap(), channel());
+    let mut settings = Settings::open(fleet.folder.join("fleet.toml")).unwrap();
+    settings.robot.id = Some("own".into());
+    settings.robot.level = Some("upper".into());
+    settings.data = fleet.folder.join("data");
+    let (map, (tell, goals)) = (RobotMap::of(&settings).unwrap(), channel());
     let body = Own(Place::at(-2.0, 0.0), map.clone(), tell);
-    let robot = std::thread::spawn(move || fleet_deploy::robot::run_on(&settings, &map, |_| body, &STOP));
+    let robot =
+        std::thread::spawn(move || fleet_deploy::robot::serve(&settings, &map, |_| body, None, &STOP));
     until("it has joined", || (fleet.alive() == 1).then_some(()));
     submit(&fleet, "id,site\ndown,dock\nup,Büro");
     let goal = goals.recv_timeout(Duration::from_secs(60)).unwrap().unwrap();

@@ -209,7 +209,7 @@ fn a_site_keeps_the_lease_that_an_earlier_build_has_derived_from_its_link() {
     };
     // Only a journal is there, as an earlier build leaves it.
     for name in ["o1", "o2"] {
-        fleet_deploy::node::journal(&folder.join(format!("{name}.data")), name).unwrap();
+        fleet_zenoh::site::node::journal(&folder.join(format!("{name}.data")), name).unwrap();
     }
     let upgraded = [0, 1].map(begin);
     upgraded

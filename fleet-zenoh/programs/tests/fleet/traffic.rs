@@ -437,20 +437,3 @@ fn an_orchestrator_warns_of_a_roadmap_that_lacks_room() {
         hall.said("o1")
     );
 }
-
-#[test]
-#[allow(deprecated)]
-fn the_deprecated_settings_refuse_the_table_that_they_would_lose() {
-    use clap::Parser;
-    use fleet_deploy::settings::{Common, Settings};
-
-    #[derive(Parser)]
-    struct Args {
-        #[command(flatten)]
-        common: Common,
-    }
-    let file = folder("traffic-deprecated").join("fleet.toml");
-    fs::write(&file, TRAFFIC).unwrap();
-    let args = Args::parse_from(["program", "--config", file.to_str().unwrap()]);
-    assert_eq!(Settings::read(&args.common).unwrap_err().field, "traffic");
-}

@@ -104,12 +104,3 @@ fn a_fleet_goes_on_with_the_certificates_of_the_earlier_build() {
     fleet.submit(TASKS);
     fleet.ends_well();
 }
-
-/// Programs that were written against the first build go on compiling.
-#[test]
-#[allow(deprecated)]
-fn a_request_server_was_a_desk() {
-    use fleet_deploy::desk::{Desk, Opening, Tray};
-    let _: fn(&Opening) -> Tray = Opening::tray;
-    let _: fn(Desk) = Desk::close;
-}

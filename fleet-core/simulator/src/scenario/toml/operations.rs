@@ -5,6 +5,7 @@ use fleet_core::settings::Values;
 use fleet_core::sim::updates::{UpdateSetup, Updates};
 use fleet_core::sim::{Blocker, BodyModel, Sim};
 use fleet_core::{Place, Time};
+use fleet_site::fleet_settings::Tables;
 
 use super::autonomy::Autonomy;
 use super::document::Document;
@@ -12,7 +13,6 @@ use super::keys::File;
 use super::names::Names;
 use super::vehicles::Vehicles;
 use super::{bodies, dead_chargers, resize, robots, rollout, traffic, values};
-use crate::readers::settings::Tables;
 use crate::readers::{Origin, ReadError};
 use crate::scenario::{OwnBody, Regions, Scenario, Site, Traffic, Wrong};
 

@@ -3,12 +3,12 @@
 use fleet_core::UtcTime;
 use fleet_files::moment::{self, Calendar};
 use fleet_files::recurrence::Timestamp;
+use fleet_site::fleet_settings::date_text;
 use fleet_site::rounds::Moments;
 use serde::Deserialize;
 
 use super::keys::{File, TaskKeys};
 use super::values;
-use crate::readers::settings::date_text;
 use crate::scenario::Wrong;
 
 #[derive(Deserialize)]

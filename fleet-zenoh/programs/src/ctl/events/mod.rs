@@ -21,8 +21,7 @@ use logs::logs;
 
 /// What to do with event logs.
 #[derive(Subcommand, Clone)]
-#[non_exhaustive]
-pub enum Command {
+pub(crate) enum Command {
     /// Check event logs and print them as JSON lines, or write them as MCAP
     Events {
         /// The logs and the period to export.
@@ -47,7 +46,7 @@ pub enum Command {
 
 /// Logs, and a period in them.
 #[derive(Args, Clone)]
-pub struct Selection {
+pub(crate) struct Selection {
     /// Data folders, their NAME.events folders, or files from those; by default the data folder
     #[arg(value_name = "LOG")]
     logs: Vec<PathBuf>,

@@ -16,7 +16,7 @@ use crate::setup::Settings;
 
 /// Which recordings to replay.
 #[derive(clap::Args, Clone)]
-pub struct Replay {
+pub(crate) struct Replay {
     /// Data folders, or their NAME.events folders; by default the data folder
     #[arg(value_name = "LOG")]
     logs: Vec<PathBuf>,

@@ -20,8 +20,7 @@ use crate::{names, node};
 
 /// What to do with the settings.
 #[derive(Subcommand, Clone)]
-#[non_exhaustive]
-pub enum Command {
+pub(crate) enum Command {
     /// Print the settings, as `apply` reads them
     Get {
         /// An earlier version
@@ -84,7 +83,7 @@ pub enum Command {
 
 /// The options of every change.
 #[derive(clap::Args, Clone)]
-pub struct How {
+pub(crate) struct How {
     /// The reason, for the history
     #[arg(long, value_name = "TEXT", required_unless_present = "dry_run")]
     why: Option<String>,

@@ -19,7 +19,7 @@ fn ended_tasks_go_on_ageing_from_where_they_were() {
     copy(&recorded(AGES), &data);
     let storage = FileStorage::open(data.join("orchestrator-1.journal")).unwrap();
     let (_, kept) = Journal::open(storage).unwrap();
-    let config = settings(&format!("{AGES}/settings.toml")).config;
+    let config = settings(&format!("{AGES}/settings.toml")).config.clone();
     let id = config.witnesses[0];
     let node = Node::coordinator(config, id, kept.boot).unwrap();
     let mut node = node.with_memory(kept.entries).unwrap();

@@ -328,7 +328,7 @@ fn a_place_has_the_pose_that_the_body_was_told_and_work_is_a_time_by_default() {
     });
 
     let task = serde_json::json!({ "id": "t", "stops": [{ "x": 5, "y": 6, "service": 10 }] });
-    let (task, now) = (fleet_deploy::tasks::task(&task).unwrap(), Instant::now());
+    let (task, now) = (fleet_site::tasks::task(&task).unwrap(), Instant::now());
     body.execute(&task, &task.stops()[0], now);
     let after = [9, 10].map(|seconds| body.look(now + Duration::from_secs(seconds)));
     assert_eq!(after, [Doing::Busy, Doing::Finished]);

@@ -7,9 +7,9 @@ use std::process::{Command, Output, Stdio};
 use std::time::{Duration, Instant};
 
 use fleet_deploy::ask::Client;
-use fleet_deploy::node;
 use fleet_deploy::setup::Settings;
 use fleet_site::protocol::{GetStatus, GetTraffic, Location, Received, Status, Traffic};
+use fleet_zenoh::site::node;
 use serde_json::{Value, json};
 
 use crate::processes::{

@@ -9,7 +9,7 @@ use std::thread::{self, sleep};
 use std::time::{Duration, Instant};
 
 use fleet_deploy::ask::Client;
-use fleet_deploy::node;
+use fleet_zenoh::site::node;
 use fleet_zenoh::{Tls, ZenohSettings};
 
 use crate::processes::{Fleet, LONG, out};

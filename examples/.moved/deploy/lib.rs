@@ -1,3 +1,0 @@
-//! Re-exports the package in `fleet-zenoh/programs`.
-
-pub use moved::*;

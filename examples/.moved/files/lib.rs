@@ -1,3 +1,0 @@
-//! Re-exports the package in `fleet-core/files`.
-
-pub use moved::*;

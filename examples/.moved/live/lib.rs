@@ -1,3 +1,0 @@
-//! Re-exports the package in `fleet-core/live`.
-
-pub use moved::*;

@@ -1,3 +1,0 @@
-//! Re-exports the package in `fleet-core/maps`.
-
-pub use moved::*;
