@@ -121,7 +121,7 @@ const LAYERS: &[(&str, &[&str])] = &[
     (
         "fleet-zenoh/programs/src",
         &[
-            "access answers crypto folder http_client jitter keys mqtt names node out stop",
+            "access answers crypto folder http_client jitter keys mqtt names node out stop wire_format",
             "ask fleet_settings holds restore retired say site tasks",
             "links realtime rounds",
             "setup alerts api body feed health map metrics page placement requests ros2 update",

@@ -334,6 +334,14 @@ pub enum Event {
     /// The body of this robot leaves [`stops_by_itself`](crate::Body::stops_by_itself) at its default, so the fleet counts on
     /// a watchdog that it may lack. An [`Executor`](crate::drive::Executor) reports this once. Log it as a warning.
     WatchdogAssumed,
+    /// This node has refused another one, which speaks another [wire format](crate::wire::VERSION). The two cannot be in one
+    /// fleet until the older one is upgraded. Each such node is reported once.
+    OtherFormat {
+        /// The refused node, as the transport names it.
+        node: NodeId,
+        /// The version of its wire format. [`FrameError::Version`](crate::wire::FrameError::Version) has a text for people.
+        version: u8,
+    },
 }
 
 /// A node whose journal is not of the fleet around it, and what that journal holds.

@@ -18,9 +18,10 @@ use crate::message::Message;
 use crate::planted::{self, Bug};
 use crate::stop_result::StopResult;
 
-/// The version of the wire format that this library writes and reads. Under one version, enums get new variants at the
-/// end and change in no other way.
-pub const VERSION: u8 = 1;
+/// The version of the wire format that this library writes and reads. Nodes refuse each other if their versions differ.
+///
+/// Release 0.1 has version 1. Stored data has format numbers of its own, which do not follow this one.
+pub const VERSION: u8 = 2;
 
 /// Most frames are no longer than this, so that writing one needs memory only once.
 const USUAL: usize = 256;
@@ -43,8 +44,13 @@ pub enum FrameError {
     /// The frame has this many bytes, more than the limit.
     #[error("the frame has {0} bytes, more than allowed")]
     TooLong(usize),
-    /// The frame has this other version of the wire format.
-    #[error("the frame is of version {0}, this node speaks {VERSION}")]
+    /// The frame has this other version of the wire format. The text tells people what to do about the sender.
+    #[error(
+        "it speaks wire format {0} of {theirs}, and this is release {ours} with wire format {VERSION}: \
+         upgrade the older of the two, because all programs of a site need the same wire format",
+        theirs = release_of(*.0),
+        ours = env!("CARGO_PKG_VERSION")
+    )]
     Version(u8),
     /// The message is truncated or damaged, or has a value that is not valid.
     #[error("the frame is damaged")]
@@ -52,6 +58,18 @@ pub enum FrameError {
     /// This many bytes follow the end of the message.
     #[error("{0} bytes follow the message")]
     Trailing(usize),
+}
+
+const fn release_of(version: u8) -> &'static str {
+    match version {
+        1 => "release 0.1",
+        _ => "an unknown release",
+    }
+}
+
+/// Returns the version of `frame` if it is not that of this library.
+pub(crate) fn other_version(frame: &[u8]) -> Option<u8> {
+    frame.first().copied().filter(|version| *version != VERSION)
 }
 
 /// Encodes `message` as a frame.

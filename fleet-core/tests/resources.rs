@@ -37,23 +37,12 @@ type Site = Testbed<Rig>;
 struct Rig {
     config: Config,
     map: Euclidean,
-    /// The frames and journal entries about resources, in hexadecimal.
+    /// The frames and journal entries about resources, in hexadecimal. The frames lack their version.
     written: Vec<String>,
     /// The same about the bodies in resources.
     of_bodies: Vec<String>,
-    /// Nodes that neither send nor read the frames about bodies.
-    earlier: Vec<NodeId>,
-    /// Whether these also write the tickets of an earlier build that does not ask before it takes part.
-    has_earlier_tickets: bool,
-}
-
-/// A frame about resources whose ticket, if it has one, names this process.
-fn with_process(frame: &[u8], process: u8) -> Vec<u8> {
-    let mut frame = frame.to_vec();
-    if let [_, _, _, 0..=2, of_ticket, ..] = &mut frame[..] {
-        *of_ticket = process;
-    }
-    frame
+    /// The nodes to and from which all frames about bodies are lost.
+    deaf: Vec<NodeId>,
 }
 
 fn line(what: &str, bytes: &[u8]) -> String {
@@ -68,11 +57,13 @@ impl Script for Rig {
         match output {
             Output::Store(entry @ Entry::Resource(_)) => site.written.push(line("entry", &entry.encode())),
             Output::Store(entry @ Entry::Presence(_)) => site.of_bodies.push(line("entry", &entry.encode())),
-            Output::Send(sent) if sent.frame[1] == RESOURCES => site.written.push(line("frame", &sent.frame)),
+            Output::Send(sent) if sent.frame[1] == RESOURCES => {
+                site.written.push(line("frame", &sent.frame[1..]))
+            }
             Output::Send(sent) if sent.frame[1] == BODIES => {
-                let is_earlier = |node: &NodeId| *node == from || sent.to == Destination::Node(*node);
-                if !site.earlier.iter().any(is_earlier) {
-                    site.of_bodies.push(line("frame", &sent.frame));
+                let is_deaf = |node: &NodeId| *node == from || sent.to == Destination::Node(*node);
+                if !site.deaf.iter().any(is_deaf) {
+                    site.of_bodies.push(line("frame", &sent.frame[1..]));
                 }
             }
             _ => {}
@@ -80,15 +71,8 @@ impl Script for Rig {
     }
 
     fn carry(&mut self, Frame { from, to, bytes }: Frame<NodeId>) -> Option<Arc<[u8]>> {
-        let is_earlier = |node| self.earlier.contains(&node);
-        match bytes[1] {
-            _ if !is_earlier(from) && !is_earlier(to) => Some(bytes),
-            BODIES => None,
-            RESOURCES if self.has_earlier_tickets => {
-                Some(with_process(&bytes, u8::from(!is_earlier(from))).into())
-            }
-            _ => Some(bytes),
-        }
+        let is_lost = bytes[1] == BODIES && [from, to].iter().any(|node| self.deaf.contains(node));
+        (!is_lost).then_some(bytes)
     }
 }
 
@@ -127,8 +111,7 @@ impl Site {
             map: Euclidean,
             written: Vec::new(),
             of_bodies: Vec::new(),
-            earlier: Vec::new(),
-            has_earlier_tickets: false,
+            deaf: Vec::new(),
         };
         let mut site = Testbed::empty(Time::ZERO, rig);
         site.nodes.extend(robots);
@@ -453,12 +436,13 @@ fn a_lease_outlasts_a_change_of_the_witnesses_and_epochs_rise() {
 }
 
 #[test]
-fn frames_and_entries_keep_their_recorded_format() {
+fn entries_keep_their_recorded_format() {
     let mut site = Site::new();
     site.start(103, 2);
     site.run(10);
     site.hold("forklift", "door", 1);
     site.ask(1);
+    site.written.retain(|line| line.starts_with("entry"));
     site.written.sort();
     site.written.dedup();
     let recorded = std::fs::read_to_string(concat!(

@@ -1,4 +1,4 @@
-//! Messages as bytes: golden bytes, round trips, and what damage does.
+//! Messages and journal entries as bytes: round trips, the recorded bytes of entries, and what damage does.
 
 mod between;
 mod bundles;
@@ -81,7 +81,7 @@ fn another_version_is_named() {
 
 #[test]
 fn a_frame_beyond_the_limit_is_not_looked_at() {
-    let (_, bytes) = golden::frames().remove(0);
+    let bytes = encode(&golden::messages()[0]);
     assert!(decode(&bytes, bytes.len()).is_ok());
     assert_eq!(
         decode(&bytes, bytes.len() - 1),
@@ -91,7 +91,7 @@ fn a_frame_beyond_the_limit_is_not_looked_at() {
 
 #[test]
 fn bytes_after_the_message_are_counted() {
-    let (_, mut bytes) = golden::frames().remove(0);
+    let mut bytes = encode(&golden::messages()[0]);
     bytes.extend([0, 0, 0]);
     assert_eq!(decode(&bytes, LIMIT), Err(FrameError::Trailing(3)));
 }

@@ -5,13 +5,13 @@
 
 use fleet_core::message::{KINDS, Message};
 use fleet_core::wire::{decode, encode, kind};
-use fleet_fuzz::Input;
+use fleet_fuzz::{Input, of_this_version};
 use libfuzzer_sys::fuzz_target;
 
 const LIMIT: usize = 64 * 1024;
 
 fuzz_target!(|bytes: &[u8]| {
-    if let Ok(message) = decode(bytes, LIMIT) {
+    if let Ok(message) = decode(&of_this_version(bytes), LIMIT) {
         check(&message);
     }
     if let Some(message) = Input::new(bytes, &[1, 2, 3]).value::<Message>() {

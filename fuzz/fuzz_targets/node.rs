@@ -15,8 +15,8 @@ use fleet_core::{
     Config, Node, NodeId, Place, Pose, Report, Robot, RobotId, RobotSpec, Stop, Strategy, Task, TaskId,
     TaskSpec, Time,
 };
-use fleet_fuzz::Input;
 use fleet_fuzz::testbed::{Script, Testbed};
+use fleet_fuzz::{Input, of_this_version};
 use libfuzzer_sys::fuzz_target;
 
 /// The coordinator and the robots, in the order of the fleet.
@@ -74,8 +74,8 @@ impl Fleet {
         let (now, which) = (self.bed.now, usize::from(step / 8));
         let robot = 1 + which % 2;
         match step % 8 {
-            0 => drop(self.bed.receive(robot, 0, input.frame(1)?)),
-            1 => drop(self.bed.receive(0, robot, input.frame(1)?)),
+            0 => drop(self.bed.receive(robot, 0, &of_this_version(input.frame(1)?))),
+            1 => drop(self.bed.receive(0, robot, &of_this_version(input.frame(1)?))),
             2 => self.submit(input.byte()?),
             3 => drop(self.bed.node(0).turn(now, &mut Euclidean).cancel(task(input)?)),
             4 => {

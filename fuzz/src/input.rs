@@ -6,6 +6,16 @@ use serde::de::{
     SeqAccess, VariantAccess, Visitor,
 };
 
+/// Returns `frame` with its version shifted, so that 1 stands for that of this build. The seeds begin their frames with 1, and
+/// would otherwise stop reaching the decoder whenever the wire format gets a new number.
+pub fn of_this_version(frame: &[u8]) -> Vec<u8> {
+    let mut frame = frame.to_vec();
+    if let Some(version) = frame.first_mut() {
+        *version = version.wrapping_add(fleet_core::wire::VERSION - 1);
+    }
+    frame
+}
+
 /// What is left of an input.
 pub struct Input<'a> {
     bytes: &'a [u8],

@@ -13,5 +13,5 @@ pub mod testbed;
 #[path = "../../fleet-core/simulator/src/instances/mod.rs"]
 pub mod instances;
 
-pub use input::Input;
+pub use input::{Input, of_this_version};
 pub use solve::solve;

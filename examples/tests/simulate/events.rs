@@ -345,14 +345,19 @@ fn a_log_of_format_1_opens() {
     );
 }
 
-/// The file lacks the settings `bandwidth` and `limits.lots`, like one from a release before them. All its inputs are in
-/// one record, so the replay reads them all before it compares the decisions, which any release may change.
 #[test]
-fn a_recording_of_format_2_is_read_by_a_release_with_more_settings() {
+fn a_recording_of_format_2_is_read_to_its_end_and_names_its_release() {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/formats/replay-2");
-    match replay(&Options::new(folder), 1) {
-        Ok(replayed) => assert!(replayed.awards > 0),
-        Err(ReadError::Diverged(_)) => {}
-        Err(error) => panic!("{error}"),
-    }
+    let read = replay(&Options::new(&folder), 1).unwrap();
+    assert_eq!(
+        (read.compared, &*read.release, read.ending),
+        (false, "0.1.0", Ending::Stopped)
+    );
+
+    let (damaged, name) = (options("damaged-format-2"), "000001-000001.replay");
+    let mut bytes = fs::read(folder.join(name)).unwrap();
+    *bytes.last_mut().unwrap() ^= 1;
+    fs::create_dir_all(&damaged.folder).unwrap();
+    fs::write(damaged.folder.join(name), bytes).unwrap();
+    assert!(matches!(replay(&damaged, 1), Err(ReadError::Damaged(_))));
 }

@@ -196,6 +196,9 @@ impl<'a> Line<'a> {
             }
             Event::Message { from, .. } => Line::debug("a message has arrived").detail(from),
             Event::LinkTooNarrow => Line::error("the link is too narrow: widen it, or raise `heartbeat`"),
+            Event::OtherFormat { .. } => {
+                Line::error("a node of another wire format is refused: upgrade the older one").detail(event)
+            }
             Event::LeaveCharger => Line::debug("leave the charger").robot(me),
             Event::Unsold { task, declined } => {
                 let line = Line::debug("no robot can take the task now");

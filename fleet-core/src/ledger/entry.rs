@@ -198,13 +198,6 @@ impl Entry {
         }
     }
 
-    /// Rewrites the entries of the journal of `me` without [`Uptime`](Entry::Uptime) and [`Dropped`](Entry::Dropped), which
-    /// earlier builds cannot read. Only the ages of ended tasks are lost.
-    pub fn for_earlier_build(entries: &mut Vec<Entry>, me: NodeId) {
-        Entry::remove_dropped(entries, me);
-        entries.retain(|entry| !matches!(entry, Entry::Uptime(_) | Entry::Dropped));
-    }
-
     /// Encodes the entry as bytes for a [journal](crate::journal).
     pub fn encode(&self) -> Vec<u8> {
         // Every entry is plain data in memory: serialising it into a growing vector cannot fail.

@@ -225,17 +225,6 @@ mod tests {
         }
     }
 
-    #[test]
-    fn the_first_format_is_written() {
-        let two = 2.0_f64.to_le_bytes();
-        let access = [&[1, 1, 0][..], &two, &[0; 8], &[3, 2, 1, 1, 3, 3]].concat();
-        let inherited = [&[0, 1, 16][..], &[0; 15], &[9], &two, &two, &[2, 2]].concat();
-        let holdups = [&[0, 0, 1, 0][..], &two, &[0; 8], &[30]].concat();
-        let expected = [&[1, 77, 0, 4, 5, 0, 1, 3][..], &access, &inherited, &holdups].concat();
-        let message = BriefingMessage::Briefing(4, Time::from_micros(5), briefing());
-        assert_eq!(wire::encode_extension(KIND, &message), expected);
-    }
-
     fn encode(briefing: Briefing, knows: bool) -> Vec<u8> {
         wire::encode_extension(KIND, &BriefingMessage::new((4, Time::ZERO), briefing, |_| knows))
     }
@@ -252,7 +241,7 @@ mod tests {
         let holdups = [&[1][..], &[0; 17], &[5, 1, 1], &[0; 17], &[1], &[0; 17], &[1, 7]].concat();
         assert_eq!(
             encode(held_up, true),
-            [&[1, 77, 2], &first[3..], &[0], &holdups].concat()
+            [&[wire::VERSION, KIND, 2], &first[3..], &[0], &holdups].concat()
         );
     }
 
@@ -263,7 +252,7 @@ mod tests {
         assert_eq!(encode(cut_off.clone(), false), first);
         assert_eq!(
             encode(cut_off, true),
-            [&[1, 77, 1], &first[3..], &[1], &[0; 17]].concat()
+            [&[wire::VERSION, KIND, 1], &first[3..], &[1], &[0; 17]].concat()
         );
     }
 

@@ -270,21 +270,6 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_frames_of_an_earlier_build_are_read_and_written_as_they_were() {
-        let recorded = include_str!("../../tests/formats/floor-1.txt").lines();
-        let frames: Vec<&str> = recorded.filter_map(|line| line.strip_prefix("frame ")).collect();
-        assert!(!frames.is_empty());
-        for hex in frames {
-            let frame: Vec<u8> = (0..hex.len())
-                .step_by(2)
-                .map(|k| u8::from_str_radix(&hex[k..k + 2], 16).unwrap())
-                .collect();
-            let message: Message = crate::wire::decode_extension(&frame, usize::MAX).unwrap();
-            assert_eq!(crate::wire::encode_extension(KIND, &message), frame);
-        }
-    }
-
-    #[test]
     fn each_robot_gets_an_answer_that_it_can_read() {
         let answer = |limit| Answer {
             claim: ClaimId::default(),

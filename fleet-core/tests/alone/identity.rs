@@ -198,6 +198,26 @@ fn founding_waits_for_most_first_witnesses_and_one_that_never_starts_is_replaced
 }
 
 #[test]
+fn a_founded_fleet_refuses_a_node_of_release_0_1_for_its_format() {
+    let (mut fleet, node) = (founded(3), id(9));
+    let now = fleet.now;
+    for frame in crate::formats::frames_of_format_1() {
+        let witness = fleet.nodes.get_mut(&1).unwrap();
+        witness.handle_frame(now, node, &frame, &mut Euclidean);
+    }
+    fleet.run(5);
+    assert!(
+        fleet
+            .events
+            .contains(&(1, Event::OtherFormat { node, version: 1 }))
+    );
+    assert_eq!(
+        (fleet.node(1).strangers().count(), fleet.witnesses(1).contains(&9)),
+        (0, false)
+    );
+}
+
+#[test]
 fn a_spare_with_an_old_folder_is_kept_out_until_the_folder_is_emptied() {
     let self_started = || Fleet::new().with_robots(6);
     let is_of_earlier_build = |entry: &Vec<u8>| !matches!(Entry::decode(entry), Ok(Entry::Fleet(_)));

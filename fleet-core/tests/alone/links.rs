@@ -136,20 +136,16 @@ fn idle_nodes_do_not_repeat_their_settings() {
 }
 
 #[test]
-fn copies_for_earlier_builds_go_only_where_one_may_listen() {
-    for has_earlier in [false, true] {
-        let mut fleet = Fleet::new().with_robots(5);
-        // A node that does not ask states nothing, like one of the first release.
-        fleet.asks = !has_earlier;
-        fleet.start(6);
-        fleet.run(30);
-        fleet.sent.clear();
-        fleet.order(5, &submit(task(1).named("the spill").unwrap()));
-        let end = fleet.ask(5, |node, now| {
-            node.ask_end(now, TaskId::from_u128(1), &mut Euclidean).unwrap()
-        });
-        assert!(end.is_some());
-        let copies = fleet.sent.iter().filter(|(_, sent)| sent.frame[1] >= 128);
-        assert_eq!(copies.count() > 0, has_earlier);
-    }
+fn a_task_with_a_name_travels_without_a_plain_copy() {
+    let mut fleet = Fleet::new().with_robots(5);
+    fleet.asks = true;
+    fleet.start(6);
+    fleet.run(30);
+    fleet.sent.clear();
+    fleet.order(5, &submit(task(1).named("the spill").unwrap()));
+    let end = fleet.ask(5, |node, now| {
+        node.ask_end(now, TaskId::from_u128(1), &mut Euclidean).unwrap()
+    });
+    assert!(end.is_some());
+    assert!(fleet.sent.iter().all(|(_, sent)| sent.frame[1] < 128));
 }

@@ -4,7 +4,7 @@ use fleet_core::halt::Halt;
 use fleet_core::membership::HaltState;
 use fleet_core::orders::{Command, Order, Rights, Stage};
 use fleet_core::output::Outside;
-use fleet_core::{Euclidean, Event, Phase, RobotId, SubmitError, TaskId};
+use fleet_core::{Euclidean, Event, Phase, RobotId, SubmitError, TaskId, wire};
 
 use super::rig::{Fleet, LAPTOP, submit, task};
 
@@ -67,7 +67,7 @@ fn an_observer_comes_sees_halts_and_goes() {
         fleet
             .sent
             .iter()
-            .filter(|(_, sent)| sent.frame.starts_with(&[1, 85]))
+            .filter(|(_, sent)| sent.frame.starts_with(&[wire::VERSION, 85]))
             .count()
     };
     let before = to_laptop(&fleet);

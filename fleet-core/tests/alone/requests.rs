@@ -3,7 +3,7 @@
 use fleet_core::halt::{Halt, Resume};
 use fleet_core::membership::HaltState;
 use fleet_core::orders::{Command, Order, Refusal, Right, Rights, Stage, TaskOutcome};
-use fleet_core::{Assurance, Euclidean, Event, Phase, Place, RobotId, TaskId};
+use fleet_core::{Assurance, Euclidean, Event, Phase, Place, RobotId, TaskId, wire};
 
 use super::rig::{Fleet, id, place, submit, task, task_at};
 
@@ -129,7 +129,7 @@ fn an_order_without_a_majority_is_not_accepted_and_its_repeats_back_off() {
     let repeats = fleet
         .sent
         .iter()
-        .filter(|(from, sent)| *from == 4 && sent.frame.starts_with(&[1, 82]));
+        .filter(|(from, sent)| *from == 4 && sent.frame.starts_with(&[wire::VERSION, 82]));
     assert!((3 * 30..3 * 35).contains(&repeats.count()));
 }
 

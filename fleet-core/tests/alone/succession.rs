@@ -5,7 +5,9 @@ use std::time::Duration;
 use fleet_core::halt::{Halt, Resume};
 use fleet_core::orders::{Command, Order};
 use fleet_core::sim::{Arrivals, Breakdown, Invariants, Mishap, Sim, Trouble};
-use fleet_core::{Assurance, Config, Euclidean, Event, Node, RobotId, Strategy, Succession, TaskId, Time};
+use fleet_core::{
+    Assurance, Config, Euclidean, Event, Node, RobotId, Strategy, Succession, TaskId, Time, wire,
+};
 
 use super::rig::{Both, Fleet, Seen, config, id, place, setup, submit, task, task_at};
 
@@ -201,7 +203,7 @@ fn only_allowed_robots_become_witnesses_or_are_believed() {
     fleet.kill(1);
     fleet.run(50);
     assert_eq!(fleet.witnesses(4), [2, 3, 5]);
-    let is_edition = |frame: &[u8]| frame.starts_with(&[1, 81, 2]);
+    let is_edition = |frame: &[u8]| frame.starts_with(&[wire::VERSION, 81, 2]);
     let told = fleet.sent.iter().rev().find(|(_, sent)| is_edition(&sent.frame));
     let frame = told.unwrap().1.frame.clone();
     fleet.start(7);
@@ -414,7 +416,7 @@ fn robots_that_follow_changes_say_nothing_of_that_to_witnesses_that_do_not() {
         fleet
             .sent
             .iter()
-            .all(|(_, sent)| !sent.frame.starts_with(&[1, 81]))
+            .all(|(_, sent)| !sent.frame.starts_with(&[wire::VERSION, 81]))
     );
 }
 

@@ -136,30 +136,3 @@ fn a_newcomer_needs_to_know_nothing_of_its_fleet() {
     site.submit(0, 7, 5.0, 1);
     site.wait(3.0, |site| site.at_work(place) == Some(task_id(7)));
 }
-
-#[test]
-fn nodes_of_the_first_version_work_with_those_that_ask() {
-    let config = config(1);
-    // An old orchestrator and a new robot.
-    let mut site = Site::new();
-    let chief = site.start(Node::coordinator(config.clone(), CHIEF, 1).unwrap());
-    site.is_old(chief);
-    site.start(Node::robot(config.clone(), robot(1, 0.0), 1).unwrap().joining(5));
-    site.run(5.0);
-    site.submit(chief, 7, 0.0, 1);
-    site.wait(3.0, |site| site.at_work(1) == Some(task_id(7)));
-    site.finish(1);
-    // The orchestrator is updated, with its memory; then the robot goes back to the old version.
-    let memory: Vec<Vec<u8>> = site.node(chief).memory().collect();
-    site.kill(chief);
-    let chief = Node::coordinator(config.clone(), CHIEF, 2).unwrap();
-    let chief = site.start(chief.with_memory(memory).unwrap().joining(6));
-    site.run(8.0);
-    site.submit(chief, 8, 0.0, 60);
-    site.wait(3.0, |site| site.at_work(1) == Some(task_id(8)));
-    site.kill(1);
-    let old = site.start(Node::robot(config, robot(1, 0.0), 2).unwrap());
-    site.is_old(old);
-    site.wait(12.0, |site| site.at_work(old) == Some(task_id(8)));
-    assert_eq!(site.doubles, []);
-}

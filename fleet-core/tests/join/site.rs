@@ -27,8 +27,6 @@ pub(crate) struct Processes {
     killed: BTreeMap<usize, Node>,
     /// Nothing gets through to these, or from them.
     cut: BTreeSet<usize>,
-    /// Programs of the first version, which do not know introductions.
-    old: BTreeSet<usize>,
     at_work: BTreeMap<usize, TaskId>,
     /// Pairs of processes between which nothing gets through.
     parted: Vec<[usize; 2]>,
@@ -85,9 +83,8 @@ impl Script for Processes {
     }
 
     fn carry(&mut self, Frame { from, to, bytes }: Frame<usize>) -> Option<Arc<[u8]>> {
-        let is_unknown = self.old.contains(&to) && matches!(kind(&bytes), Some("introduction" | "recall"));
         let is_cut = self.cut.contains(&from) || self.cut.contains(&to) || self.parted.contains(&[from, to]);
-        (!is_unknown && !is_cut).then_some(bytes)
+        (!is_cut).then_some(bytes)
     }
 }
 
@@ -141,11 +138,6 @@ impl Site {
 
     pub(crate) fn cut_between(&mut self, one: usize, other: usize) {
         self.parted.extend([[one, other], [other, one]]);
-    }
-
-    /// From now on it is a program of the first version.
-    pub(crate) fn is_old(&mut self, place: usize) {
-        self.old.insert(place);
     }
 
     /// Whether the others have let it in.

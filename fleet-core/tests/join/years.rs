@@ -223,14 +223,6 @@ fn a_majority_forgets_without_a_witness_that_is_away_and_restores_it_when_it_is_
                 .any(|(_, event)| *event == Event::Accepted(task_id(1)))
         );
         assert!(told.contains(&(works.witnesses[away].0, Event::LeftBehind(id))));
-        // Its journal still has the entries from before.
-        let journal = works.site.journals[&works.witnesses[away].0].iter();
-        let mut entries = Vec::from_iter(journal.map(|entry| Entry::decode(entry).unwrap()));
-        Entry::for_earlier_build(&mut entries, id);
-        assert!(!entries.iter().any(|entry| match entry {
-            Entry::Record(record) => record.task.id() == task_id(1),
-            entry => matches!(entry, Entry::Dropped | Entry::Uptime(_)),
-        }));
         works.night(DAY);
         works.site.run(10.0);
         assert_eq!(works.phases(1), vec![None; witnesses as usize]);

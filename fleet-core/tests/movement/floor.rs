@@ -58,9 +58,9 @@ fn controlled(setup: Setup, rules: Rules) -> Sim {
     Sim::new(setup).unwrap().with_movement(rules).unwrap()
 }
 
-fn wait(sim: &mut Sim, seconds: u64, observer: &mut dyn Observer) {
+fn wait(sim: &mut Sim, seconds: u64) {
     let until = sim.now() + Duration::from_secs(seconds);
-    while sim.step(until, observer) {}
+    while sim.step(until, &mut ()) {}
 }
 
 #[track_caller]
@@ -131,12 +131,12 @@ fn a_dead_robot_keeps_its_floor_and_is_named_until_a_person_removes_it() {
         repair: None,
     });
     let mut sim = controlled(setup, rules());
-    wait(&mut sim, 3, &mut ());
+    wait(&mut sim, 3);
     assert!(
         !sim.order_floor(&FloorOrder::Remove(robot), &mut ()),
         "it may only be cut off"
     );
-    wait(&mut sim, 600, &mut ());
+    wait(&mut sim, 600);
     let condition = Condition::Blocked(Blockage::Robot(robot));
     assert_eq!(chief(&sim).condition(sim.now(), id(0)).as_ref(), Some(&condition));
     let why = chief(&sim).why_waiting(sim.now(), TaskId::from_u128(0));
@@ -163,9 +163,9 @@ fn a_closed_corridor_is_named_until_people_open_it() {
     // The robot has begun its task by then. Otherwise it would give it back.
     let mut sim = controlled(setup(&[((0, 0), &[(0, 0), (8, 1)])]), rules());
     let closure = Closure::new("spill", point((4, 1)), point((5, 1))).unwrap();
-    wait(&mut sim, 1, &mut ());
+    wait(&mut sim, 1);
     assert!(sim.order_floor(&FloorOrder::Close(closure), &mut ()));
-    wait(&mut sim, 100, &mut ());
+    wait(&mut sim, 100);
     let holder = sim.floor().unwrap().holders.remove(0);
     assert!(holder.way[0].x() < point((4, 1)).x());
     assert_eq!(holder.wait.unwrap().1, Blockage::Closure("spill".into()));
@@ -179,7 +179,7 @@ fn idle_robots_leave_stations_and_take_the_free_parking_places() {
     let rules = rules().with_stations(&[point((0, 0)), point((1, 1))]);
     let idle = || setup(&[((0, 0), &[]), ((1, 1), &[]), ((7, 1), &[])]);
     let mut sim = controlled(idle(), rules.clone());
-    wait(&mut sim, 30, &mut ());
+    wait(&mut sim, 30);
     let places = ways(&sim).concat();
     assert!(
         !places.contains(&point((0, 0))) && !places.contains(&point((1, 1))),
@@ -189,7 +189,7 @@ fn idle_robots_leave_stations_and_take_the_free_parking_places() {
 
     let mut parking = [(8, 0), (8, 1), (8, 2)].map(point);
     let mut sim = controlled(idle(), rules.with_parking(&parking).unwrap());
-    wait(&mut sim, 200, &mut ());
+    wait(&mut sim, 200);
     let mut places = ways(&sim).concat();
     places.sort();
     parking.sort();
@@ -329,45 +329,25 @@ fn robots_plan_with_the_delay_that_the_leader_measures() {
     );
 }
 
-/// The frames about floor, each once.
-#[derive(Default)]
-struct Frames(Vec<String>);
-
 fn hex(bytes: &[u8]) -> String {
     bytes.iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
-impl Observer for Frames {
-    fn observe(&mut self, _: Time, happening: &Happening<'_>) {
-        if let Happening::Sent {
-            frame: frame @ [_, 72, ..],
-            ..
-        } = happening
-        {
-            self.0.push(format!("frame {}", hex(frame)));
-        }
-    }
-}
-
 #[test]
-fn frames_and_the_table_keep_their_recorded_format() {
-    let (mut sim, mut frames) = (
-        controlled(setup(&[((0, 1), &[(2, 1)])]), rules()),
-        Frames::default(),
-    );
-    wait(&mut sim, 1, &mut frames);
+fn the_table_keeps_its_recorded_format() {
+    let mut sim = controlled(setup(&[((0, 1), &[(2, 1)])]), rules());
+    wait(&mut sim, 1);
     let closure = Closure::new("spill", point((4, 1)), point((5, 1))).unwrap();
-    assert!(sim.order_floor(&FloorOrder::Close(closure), &mut frames));
-    wait(&mut sim, 2, &mut frames);
+    assert!(sim.order_floor(&FloorOrder::Close(closure), &mut ()));
+    wait(&mut sim, 2);
     let names = ["", "/1", "/2", "/3", "/4", "/5", "/6", "/7"].map(|end| format!("fleet-core/floor{end}"));
     let entries = names.iter().filter_map(|name| chief(&sim).document(name));
     let entries: Vec<String> = entries
         .map(|entry| format!("table {}", hex(entry.value())))
         .collect();
-    // A robot that states no footprint gets only the frames of earlier builds.
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/formats/floor-run.txt");
     assert_eq!(
-        [entries, frames.0].concat(),
+        entries,
         Vec::from_iter(std::fs::read_to_string(path).unwrap().lines())
     );
 }

@@ -1,4 +1,4 @@
-//! Names, actions and results: how they reach witnesses and robots, also beside nodes of earlier builds.
+//! Names, actions and results: how they reach witnesses and robots.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -29,8 +29,6 @@ type Site = Testbed<Rig>;
 
 struct Rig {
     config: Config,
-    /// Like earlier builds, these nodes drop frames with details, and read the fallbacks.
-    earlier: Vec<NodeId>,
     lose: Lose,
     /// Which robot was told to do what.
     started: Vec<(NodeId, Task)>,
@@ -73,14 +71,7 @@ impl Script for Rig {
     }
 
     fn carry(&mut self, Frame { from, to, bytes }: Frame<NodeId>) -> Option<Arc<[u8]>> {
-        let is_earlier = self.earlier.contains(&to);
-        if (self.lose)(from, to, &bytes) || (is_earlier && bytes[1] == DETAILED) {
-            None
-        } else if is_earlier {
-            Some(wire::encode(&wire::decode(&bytes, usize::MAX).unwrap()).into())
-        } else {
-            Some(bytes)
-        }
+        (!(self.lose)(from, to, &bytes)).then_some(bytes)
     }
 }
 
@@ -101,7 +92,6 @@ impl Site {
         let nodes = witnesses.chain(robots).map(|node| (node.id(), node)).collect();
         let rig = Rig {
             config,
-            earlier: Vec::new(),
             lose: Box::new(|_, _, _| false),
             started: Vec::new(),
             accepted: Vec::new(),
@@ -253,53 +243,6 @@ fn heartbeats_bring_the_results_whose_reports_were_lost() {
     site.submit(0, order(1, "box")).unwrap();
     site.run(20);
     assert_eq!(site.done, [RESULTS]);
-}
-
-#[test]
-fn no_robot_starts_a_task_whose_actions_an_earlier_leader_has_dropped() {
-    for strategy in STRATEGIES {
-        let mut site = Site::new(3, strategy);
-        site.earlier = vec![witness(0), robot_id(PLAIN).node()];
-        site.lose_details_to(robot_id(PICKER).node());
-        site.submit(1, order(1, "box")).unwrap();
-        site.run(60);
-        assert_eq!(site.started, [], "{strategy:?}");
-        assert!(
-            site.nodes[&witness(0)]
-                .record(task_id(1))
-                .unwrap()
-                .task
-                .lacks_actions()
-        );
-        let why = site.nodes[&witness(0)].why_waiting(site.now, task_id(1));
-        assert_eq!(why, Some(fleet_core::Waiting::ActionsLost));
-        // After its upgrade the leader gets the actions from the others.
-        site.heal();
-        site.earlier.remove(0);
-        site.restart(0, 2, site.journals[&witness(0)].clone());
-        site.run(90);
-        site.assert_done_by_the_picker();
-        site.assert_kept_by(0);
-    }
-}
-
-#[test]
-fn earlier_builds_accept_and_do_a_task_that_has_only_a_name() {
-    for strategy in STRATEGIES {
-        let mut site = Site::new(3, strategy);
-        site.earlier = vec![witness(0), witness(2), robot_id(PLAIN).node()];
-        site.set_taking(false);
-        let plain = Task::new(crate::node::fleet::task(1, 1.0)).unwrap();
-        site.submit(1, plain.clone().named("WMS-2026-12-26-000417").unwrap())
-            .unwrap();
-        site.run(60);
-        assert_eq!(site.started, [(robot_id(PLAIN).node(), plain)], "{strategy:?}");
-        let record = site.nodes[&witness(1)].record(task_id(1)).unwrap();
-        assert_eq!(
-            (record.task.name(), &record.state.phase),
-            (Some("WMS-2026-12-26-000417"), &Phase::Done)
-        );
-    }
 }
 
 #[test]

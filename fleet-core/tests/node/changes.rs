@@ -143,9 +143,9 @@ fn a_leader_that_has_missed_a_change_does_not_fail_the_task_by_its_old_deadline(
 }
 
 #[test]
-fn a_change_is_refused_beside_an_earlier_build_and_without_enough_witnesses() {
+fn a_change_is_refused_beside_a_robot_that_does_not_answer_and_without_enough_witnesses() {
     let (mut fleet, two) = (on_its_way(), robot_id(2).node());
-    // The frames of changes count as empty releases here. An earlier build drops them.
+    // The frames of changes count as empty releases here.
     fleet.lose = Box::new(move |_, to, message| to == two && *message == Message::Release(Vec::new()));
     assert_eq!(
         change(&mut fleet, CHIEF, urgent()),

@@ -2,9 +2,10 @@
 
 use fleet_core::message::{KINDS, Message};
 use fleet_core::node::DropCause;
-use fleet_core::wire::{VERSION, encode};
-use fleet_core::{Config, Epoch, NodeId};
+use fleet_core::wire::{FrameError, VERSION, encode};
+use fleet_core::{Config, Epoch, Event, NodeId};
 
+use crate::formats::frames_of_format_1;
 use crate::node::fleet::{CHIEF, Fleet, robot, robot_id, task_id};
 
 /// How often each cause has been counted, in their order.
@@ -42,6 +43,47 @@ fn what_cannot_be_read_is_counted_by_cause() {
     );
     assert_eq!(fleet.robot(1).dropped(), 12);
     assert_eq!(DropCause::Version(9).name(), "version-9");
+}
+
+/// The nodes that were reported for their wire format, with its version.
+fn refused(fleet: &Fleet) -> Vec<(NodeId, u8)> {
+    let told = fleet.told.iter().filter_map(|(_, _, event)| match event {
+        Event::OtherFormat { node, version } => Some((*node, *version)),
+        _ => None,
+    });
+    told.collect()
+}
+
+#[test]
+fn a_node_of_release_0_1_is_refused_and_reported_once() {
+    let mut fleet = Fleet::of([robot(1, 0.0)]);
+    let (me, old) = (robot_id(1).node(), robot_id(5).node());
+    for frame in frames_of_format_1() {
+        fleet.deliver_frame(old, CHIEF, &frame);
+        fleet.deliver_frame(CHIEF, me, &frame);
+    }
+    fleet.run(1.0);
+    assert_eq!(refused(&fleet), [(old, 1), (CHIEF, 1)]);
+    assert_eq!(fleet.chief().members().count(), 1);
+    let frames = frames_of_format_1().count() as u64;
+    assert_eq!(drops(&mut fleet, CHIEF), [(DropCause::Version(1), frames, old)]);
+    assert_eq!(drops(&mut fleet, me), [(DropCause::Version(1), frames, CHIEF)]);
+    let text = FrameError::Version(1).to_string();
+    let ours = format!("release {} with wire format {VERSION}", env!("CARGO_PKG_VERSION"));
+    assert!(
+        text.contains("wire format 1 of release 0.1") && text.contains(&ours),
+        "{text}"
+    );
+}
+
+#[test]
+fn no_more_nodes_of_another_format_are_remembered_than_a_fleet_has() {
+    let mut config = Config::new(CHIEF);
+    config.limits.robots = 2;
+    let mut fleet = Fleet::with(config, []);
+    (1..=50).for_each(|k| fleet.deliver_frame(robot_id(k).node(), CHIEF, &[1, 0]));
+    fleet.run(1.0);
+    assert_eq!((refused(&fleet).len(), fleet.chief().dropped()), (3, 50));
 }
 
 #[test]

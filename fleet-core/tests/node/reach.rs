@@ -1,6 +1,5 @@
 //! Robots that reach only some of the witnesses: who leads then, and who counts as lost.
 
-use fleet_core::message::{Between, Message};
 use fleet_core::travel::Euclidean;
 use fleet_core::{Event, NodeId, OnLoss};
 
@@ -107,34 +106,4 @@ fn a_robot_out_of_reach_is_lost_when_the_majority_loses_it() {
     fleet.join(robot(1, 0.0), 2);
     fleet.run(10.0);
     assert!(fleet.chief().members().all(|member| member.is_alive()));
-}
-
-#[test]
-fn the_lead_stays_beside_an_earlier_build_which_would_not_take_it() {
-    let mut fleet = Fleet::replicated(5, [robot(1, 0.0)]);
-    let stands_for_earlier = witness(1);
-    let mut sign = fleet
-        .sent
-        .iter()
-        .rev()
-        .find_map(|(from, to, message)| match message {
-            Message::Witness(_, Between::Digest(sign)) if (*from, *to) == (stands_for_earlier, CHIEF) => {
-                Some(sign.clone())
-            }
-            _ => None,
-        })
-        .unwrap();
-    sign.sums.truncate(1);
-    fleet.crash(stands_for_earlier);
-    cut(&mut fleet, &[(0, 1)]);
-    for _ in 0..20 {
-        sign.number += 1;
-        let message = Message::Witness(fleet.config.edition, Between::Digest(sign.clone()));
-        for k in [0, 2, 3, 4] {
-            fleet.deliver(stands_for_earlier, witness(k), &message);
-        }
-        fleet.run(1.0);
-    }
-    assert!(fleet.chief().has_earlier_witness() && fleet.chief().is_heard_elsewhere(robot_id(1)));
-    assert_eq!(fleet.leaders(), [CHIEF]);
 }

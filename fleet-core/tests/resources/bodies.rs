@@ -195,41 +195,14 @@ fn two_robots_without_leases_do_not_wait_for_each_others_place() {
 }
 
 #[test]
-fn a_robot_of_an_earlier_build_is_followed_by_its_heartbeats() {
-    for restarts in [false, true] {
-        let mut site = Site::new();
-        (site.earlier, site.has_earlier_tickets) = (vec![id(1)], true);
-        site.at(1).moved(OUTSIDE.into()).unwrap();
-        site.enter(IN_DOOR);
-        if restarts {
-            site.switch_on(1, IN_DOOR, 2);
-            site.assert_door_is_kept_from_robot_2();
-        } else {
-            site.ask(2);
-        }
-        site.at(1).moved(OUTSIDE.into()).unwrap();
-        site.at(1).next_move(None);
-        site.run(2);
-        assert!(site.epoch(2).is_some(), "{restarts}");
-    }
-}
-
-#[test]
-fn a_robot_whose_reports_are_lost_holds_its_place_unless_it_has_shown_that_it_sends_none() {
+fn a_robot_whose_reports_are_lost_holds_its_place() {
     let mut site = Site::new();
-    site.earlier.push(id(1));
+    site.deaf.push(id(1));
     site.at(1).moved(OUTSIDE.into()).unwrap();
     site.enter(IN_DOOR);
     site.at(1).moved(OUTSIDE.into()).unwrap();
     site.at(1).next_move(None);
     site.assert_door_is_kept_from_robot_2();
-    let introduction = fleet_core::wire::encode(&crate::node::features::introduction(1, &["other"]));
-    for witness in WITNESSES {
-        let node = site.nodes.get_mut(&id(witness)).unwrap();
-        node.handle_frame(site.now, id(1), &introduction, &mut Euclidean);
-    }
-    site.run(2);
-    assert!(site.epoch(2).is_some());
 }
 
 #[test]
@@ -237,13 +210,13 @@ fn a_witness_that_never_gets_the_bodies_never_grants() {
     let mut site = Site::new();
     site.enter(IN_DOOR);
     site.nodes.remove(&id(1));
-    site.earlier.push(id(103));
+    site.deaf.push(id(103));
     site.start(103, 2);
     site.written.clear();
     site.run(90);
     let has = |kind: &str| site.written.iter().any(|line| line.starts_with(kind));
     // It asks for the highest epoch, and nobody answers.
-    assert_eq!((has("frame 01400103"), has("frame 01400104")), (true, false));
+    assert_eq!((has("frame 400103"), has("frame 400104")), (true, false));
 }
 
 #[test]
@@ -253,7 +226,7 @@ fn a_freed_resource_is_confirmed_when_a_majority_has_stored_that() {
     site.nodes.remove(&id(1));
     site.run(10);
     // Only the confirmation can bring the news.
-    site.earlier.push(id(101));
+    site.deaf.push(id(101));
     site.free_after(1, None).unwrap();
     let subjects = [fleet_core::Subject::Resources(id(1).robot())];
     let confirmation = site.at(101).confirm_orders(&subjects).unwrap();
@@ -361,19 +334,28 @@ fn a_robot_answers_many_questions_about_its_place_with_few_reports() {
     site.enter(IN_DOOR);
     site.run(1);
     site.of_bodies.clear();
-    let question = crate::wire::golden::bytes("01470101a0968001");
+    let question = [
+        fleet_core::wire::VERSION,
+        super::BODIES,
+        1,
+        1,
+        0xa0,
+        0x96,
+        0x80,
+        1,
+    ];
     for _ in 0..50 {
         let robot = site.nodes.get_mut(&id(1)).unwrap();
         robot.handle_frame(site.now, id(101), &question, &mut Euclidean);
     }
     site.run(1);
-    let reports = site.of_bodies.iter().filter(|it| it.starts_with("frame 014700"));
+    let reports = site.of_bodies.iter().filter(|it| it.starts_with("frame 4700"));
     let each = reports.count() / WITNESSES.len();
     assert!((1..=3).contains(&each), "{each}");
 }
 
 #[test]
-fn frames_and_entries_about_bodies_keep_their_recorded_format() {
+fn entries_about_bodies_keep_their_recorded_format() {
     let mut site = Site::new();
     site.enter(IN_DOOR);
     site.halt(1);
@@ -381,6 +363,7 @@ fn frames_and_entries_about_bodies_keep_their_recorded_format() {
     site.run(7);
     site.free_after(1, Some("door")).unwrap();
     site.run(1);
+    site.of_bodies.retain(|line| line.starts_with("entry"));
     site.of_bodies.sort();
     site.of_bodies.dedup();
     let recorded = std::fs::read_to_string(concat!(
@@ -392,10 +375,10 @@ fn frames_and_entries_about_bodies_keep_their_recorded_format() {
 }
 
 /// The same site, whose resources have come by the settings of the fleet. These robots never hear of them.
-fn site_of_settings(earlier: &[u128]) -> Site {
+fn site_of_settings(deaf: &[u128]) -> Site {
     let mut resources = Vec::new();
     let mut site = Site::with(|config| resources = std::mem::take(&mut config.resources));
-    site.earlier = earlier.iter().copied().map(id).collect();
+    site.deaf = deaf.iter().copied().map(id).collect();
     site.set_resources(resources).unwrap();
     site
 }
@@ -452,7 +435,7 @@ fn a_robot_that_does_not_confirm_new_resources_is_left_out_until_it_does() {
     assert_eq!(alive(&site), 3);
     site.run(30);
     assert_eq!(alive(&site), 2);
-    site.earlier.clear();
+    site.deaf.clear();
     site.run(5);
     assert_eq!(alive(&site), 3);
 }

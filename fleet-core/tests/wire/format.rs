@@ -1,5 +1,6 @@
-//! What this build reads and writes, beside the recorded formats of earlier ones.
+//! The types that this build stores in journals, beside the recorded formats of earlier releases.
 
+use std::collections::BTreeMap;
 use std::fs;
 
 use fleet_core::ledger::Entry;
@@ -8,17 +9,16 @@ use fleet_core::{Alone, Assurance, OnLoss, Place, Priority};
 use proptest::prelude::*;
 use proptest::strategy::ValueTree;
 use proptest::test_runner::TestRunner;
-use serde_reflection::{ContainerFormat, Samples, Tracer, TracerConfig};
+use serde_reflection::{ContainerFormat, Format, FormatHolder, Samples, Tracer, TracerConfig};
 
-use crate::formats::{ENTRY, FIRST, MESSAGE, Types, recorded};
+use crate::formats::{Types, recorded};
 use crate::wire::between::entry;
-use crate::wire::golden::frames;
 use crate::wire::messages::message;
 
 /// Random messages and entries that are looked at: each variant of each type is among this many.
 const SAMPLES: usize = 4_000;
 
-/// The format of this build.
+/// The format of the journal entries of this build. Messages only help to find the variants of the types that they share.
 fn current() -> Types {
     let config = TracerConfig::default()
         .record_samples_for_structs(true)
@@ -42,10 +42,25 @@ fn current() -> Types {
     tracer.trace_type::<Place>(&samples).unwrap();
     tracer.trace_type::<Priority>(&samples).unwrap();
     let types = tracer.registry();
-    Types(types.expect("random messages and entries must have all variants: add the new one to them"))
+    let mut all = types.expect("random messages and entries must have all variants: add the new one to them");
+    let (mut stored, mut names) = (BTreeMap::new(), vec!["Entry".to_owned()]);
+    while let Some(name) = names.pop() {
+        let Some(container) = all.remove(&name) else {
+            continue;
+        };
+        let visited = container.visit(&mut |format| {
+            if let Format::TypeName(part) = format {
+                names.push(part.clone());
+            }
+            Ok(())
+        });
+        visited.unwrap();
+        stored.insert(name, container);
+    }
+    Types(stored)
 }
 
-/// What nodes with the format `old` would take for something else, if nodes with the format `new` wrote to them.
+/// What a build with the format `new` would misread in a journal of the format `old`.
 fn changed(old: &Types, new: &Types) -> Vec<String> {
     let mut findings = Vec::new();
     for (name, was) in &old.0 {
@@ -68,13 +83,13 @@ fn changed(old: &Types, new: &Types) -> Vec<String> {
 }
 
 #[test]
-fn types_of_messages_and_journals_only_get_variants_at_their_end() {
+fn types_in_journals_only_get_variants_at_their_end() {
     let current = current();
     for (name, recorded) in recorded() {
         let changed = changed(&recorded, &current);
         assert!(
             changed.is_empty(),
-            "nodes with the format `{name}` would misread this build:\n{}",
+            "this build would misread journals of the format `{name}`:\n{}",
             changed.join("\n")
         );
     }
@@ -85,33 +100,18 @@ fn a_variant_that_moves_and_a_field_that_is_new_are_found() {
     let (_, recorded) = recorded().remove(0);
     assert_eq!(changed(&recorded, &recorded), [""; 0]);
     let mut moved = recorded.clone();
-    let Some(ContainerFormat::Enum(variants)) = moved.0.get_mut("Drain") else {
-        panic!("`Drain` is an enum");
+    let Some(ContainerFormat::Enum(variants)) = moved.0.get_mut("Phase") else {
+        panic!("`Phase` is an enum");
     };
     let first = variants.remove(&0).unwrap();
-    variants.insert(3, first);
+    variants.insert(99, first);
     assert_eq!(changed(&recorded, &moved).len(), 1);
     let mut longer = recorded.clone();
-    let Some(ContainerFormat::Struct(fields)) = longer.0.get_mut("Claim") else {
-        panic!("`Claim` is a struct");
+    let Some(ContainerFormat::Struct(fields)) = longer.0.get_mut("Epoch") else {
+        panic!("`Epoch` is a struct");
     };
     fields.push(fields[0].clone());
     assert_eq!(changed(&recorded, &longer).len(), 1);
-}
-
-#[test]
-fn a_recorded_format_reads_what_was_written_in_it_and_nothing_else() {
-    let (name, first) = recorded().remove(0);
-    assert_eq!(name, FIRST);
-    for (message, frame) in frames() {
-        let body = &frame[1..];
-        let is_later = body[0] >= 20;
-        assert_eq!(first.can_read(MESSAGE, body), !is_later, "{message:?}");
-        assert!(!first.can_read(MESSAGE, &body[..body.len() - 1]), "{message:?}");
-        assert!(!first.can_read(MESSAGE, &[body, &[0]].concat()), "{message:?}");
-    }
-    assert!(!first.can_read(MESSAGE, &[20])); // of a later build
-    assert!(first.can_read(ENTRY, &[7]) && !first.can_read(ENTRY, &[8]));
 }
 
 #[test]

@@ -21,7 +21,7 @@ use zenoh::query::{ConsolidationMode, Query, QueryTarget};
 use zenoh::{Session, Wait};
 
 use crate::answers::Sender;
-use crate::{Wrong, names};
+use crate::{Wrong, names, wire_format};
 
 /// The largest size of a question, in bytes.
 pub const QUESTION: usize = 1 << 20;
@@ -195,7 +195,11 @@ impl Client {
         let verb = protocol::Verb::Status.name();
         let replies = self
             .session
-            .get(format!("fleet/*/ask/{verb}/{}", self.caller))
+            .get(format!(
+                "fleet/*/ask/{verb}/{}?{}",
+                self.caller,
+                wire_format::parameter()
+            ))
             .payload(to_json(&GetStatus::default()).to_string())
             .target(QueryTarget::All)
             .consolidation(ConsolidationMode::None)
@@ -220,6 +224,27 @@ impl Client {
                 Vec::from_iter(fleets).join(", ")
             )
         })
+    }
+
+    /// Fails if only orchestrators of another wire format answer. Those of release 0.1 would carry out an order before the
+    /// client can refuse their answer, so call this first. Silence is no error: the order itself finds out why.
+    pub(crate) fn check_format(&self, within: Duration) -> Result<(), AskError> {
+        let key = self.address("ask", protocol::Verb::Status, None).key;
+        let (end, mut refused) = (Instant::now() + within, None);
+        while refused.is_none()
+            && let Some(left) = end.checked_duration_since(Instant::now())
+        {
+            let replies = self.send(&key, &to_json(&GetStatus::default()), None, None, left)?;
+            while let Ok(Some(reply)) = replies.recv_deadline(end) {
+                match reply.result().map(wire_format::check_answer) {
+                    Ok(Ok(())) => return Ok(()),
+                    Ok(Err(wrong)) => refused = Some(wrong),
+                    Err(_) => {}
+                }
+            }
+            std::thread::sleep(PAUSE.min(left));
+        }
+        refused.map_or(Ok(()), |wrong| Err(AskError::Refused(wrong)))
     }
 
     /// Asks all orchestrators. Returns the first answer that [is best](Question::is_best), or else any that is no refusal.
@@ -385,7 +410,8 @@ impl Client {
                 let Ok(sample) = reply.result() else { continue };
                 // The order has arrived, so it is too late to read the halts.
                 unseen = None;
-                match judge(&sample.payload().to_bytes()) {
+                let fits = wire_format::check_answer(sample).map_err(Refusal::from);
+                match fits.and_then(|()| judge(&sample.payload().to_bytes())) {
                     Ok(answer) => {
                         good += 1;
                         until = until.min(Instant::now() + OTHERS);
@@ -409,7 +435,7 @@ impl Client {
     }
 
     /// The names of the halts that the orchestrators have now, as a parameter. The order at `key` then ends no later ones.
-    /// `None` if none has answered, as earlier builds do not.
+    /// `None` if none has answered.
     fn halts_in_force(&self, key: &str, token: &str, end: Instant) -> Option<String> {
         let within = end.saturating_duration_since(Instant::now()) / 2;
         let replies = self
@@ -435,7 +461,7 @@ impl Client {
         Some(Vec::from_iter(names?).join("|"))
     }
 
-    /// Earlier builds take a marker for a question about the status.
+    /// A marker has the key of a question about the status, which every role may ask.
     fn marker_key(&self, key: &str) -> String {
         let topic = key.rsplitn(3, '/').last().unwrap_or_default();
         format!("{topic}/{}/{}", protocol::Verb::Status.name(), self.caller)
@@ -443,7 +469,11 @@ impl Client {
 
     /// Follows the halt at `key` at the usual priority. So the orchestrators learn when all that it has overtaken is there.
     fn send_marker(&self, key: &str, token: &str, within: Duration) {
-        let selector = format!("{}?order={token}", self.marker_key(key));
+        let selector = format!(
+            "{}?order={token};{}",
+            self.marker_key(key),
+            wire_format::parameter()
+        );
         let marker = self
             .session
             .get(selector)
@@ -468,20 +498,18 @@ impl Client {
     ) -> Result<zenoh::handlers::FifoChannelHandler<zenoh::query::Reply>, AskError> {
         let is_urgent = token.is_some();
         let question = question.to_string();
-        // Settings have only the ids of robots. Earlier builds skip the parameter, and would refuse a key.
+        // Settings have only the ids of robots, so their long names go with the question.
         let names = names::json::long_in(&question).take(NAMES).map(|(_, name)| name);
         let names = Some(names.collect::<Vec<_>>().join("|")).filter(|names| !names.is_empty());
         let parameters = [
             token.map(|token| format!("order={token}")),
             id,
             names.map(|names| format!("names={names}")),
+            Some(wire_format::parameter()),
         ];
-        let selector = match Vec::from_iter(parameters.into_iter().flatten()).join(";") {
-            parameters if parameters.is_empty() => key.to_owned(),
-            parameters => format!("{key}?{parameters}"),
-        };
+        let parameters = Vec::from_iter(parameters.into_iter().flatten()).join(";");
         self.session
-            .get(selector)
+            .get(format!("{key}?{parameters}"))
             // Each priority has a queue of its own on every link, so a halt passes long submissions.
             .priority(if is_urgent { Priority::RealTime } else { Priority::DEFAULT })
             .express(is_urgent)

@@ -59,6 +59,7 @@ mod site;
 pub mod stop;
 mod traces;
 pub mod update;
+mod wire_format;
 
 use std::fmt::Display;
 use std::fs::File;

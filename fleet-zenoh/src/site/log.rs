@@ -1,6 +1,7 @@
 //! What a robot logs of its node's events.
 
 use fleet_core::output::Outside;
+use fleet_core::wire::FrameError;
 use fleet_core::{Event, NodeId, TaskId};
 use fleet_site::names;
 use fleet_site::protocol::ForeignFolder;
@@ -65,7 +66,7 @@ pub(super) fn list(nodes: &[NodeId]) -> String {
     Vec::from_iter(nodes.iter().map(|node| robot_name(node.robot()))).join(", ")
 }
 
-/// Returns whether a person must act on this event about the witnesses or the link to them, and what to tell people.
+/// Returns whether a person must act on this event about the witnesses, other nodes or the link to them, and what to tell people.
 pub fn about_witnesses(event: &Event) -> Option<(bool, String)> {
     Some(match event {
         Event::Witnesses(edition) => {
@@ -97,6 +98,10 @@ pub fn about_witnesses(event: &Event) -> Option<(bool, String)> {
                 names::task(*task)
             );
             (true, text)
+        }
+        Event::OtherFormat { node, version } => {
+            let why = FrameError::Version(*version);
+            (true, format!("{} is refused: {why}", list(&[*node])))
         }
         Event::LinkTooNarrow => {
             let text = "the link is too narrow for this fleet: widen it, or raise timing.heartbeat";

@@ -1,8 +1,10 @@
-//! Writes a recording, format 2.
+//! Writes a recording, format 3.
 //!
 //! The files of a run hold [`MAGIC`] once, then frames: `length 4 | CRC-32 of the length 4 | CRC-32 4 | payload`. The
 //! last checksum covers all payloads of the run so far. The payloads are one deflate stream, flushed after each
 //! [`Record`].
+//!
+//! Format 2 has the same layout. Its inputs hold frames of wire format 1, which only release 0.1 can play.
 
 use std::io::Write;
 use std::mem;
@@ -18,7 +20,8 @@ use super::map::PackedMap;
 use super::{Ending, Map, Options};
 use crate::traffic::TrafficTable;
 
-pub(super) const MAGIC: &[u8] = b"fleet replay 2\n";
+pub(super) const MAGIC: &[u8] = b"fleet replay 3\n";
+pub(super) const MAGIC_OF_FORMAT_2: &[u8] = b"fleet replay 2\n";
 /// Bytes of a frame before its payload.
 pub(super) const HEAD: usize = 12;
 

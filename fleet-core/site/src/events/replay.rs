@@ -14,7 +14,7 @@ use super::files::{self, RECORDING};
 use super::line::crc;
 use super::map::PackedMap;
 use super::read::{ReadError, damaged_at, load, unreadable};
-use super::recording::{HEAD, MAGIC, Record};
+use super::recording::{HEAD, MAGIC, MAGIC_OF_FORMAT_2, Record};
 use crate::traffic::TrafficTable;
 
 /// How a recording ends.
@@ -31,7 +31,7 @@ pub enum Ending {
     Full,
 }
 
-/// A run whose replay made the recorded decisions.
+/// A run that was read to its end. If it was [`compared`](Self::compared), its replay made the recorded decisions.
 #[derive(Clone, PartialEq, Debug, Default, Serialize)]
 #[non_exhaustive]
 pub struct Replayed {
@@ -39,6 +39,9 @@ pub struct Replayed {
     pub run: u32,
     /// The release that recorded it.
     pub release: String,
+    /// Whether the decisions were repeated. A recording of release 0.1 has frames of another wire format, so only that
+    /// release can repeat them. Its inputs, decisions and awards then count as 0.
+    pub compared: bool,
     /// The seconds that the recording covers.
     pub seconds: f64,
     /// The number of frames, timeouts and commands that the node got.
@@ -88,6 +91,7 @@ pub fn replay(
         start: None,
         result: Replayed {
             run,
+            compared: true,
             ..Replayed::default()
         },
         each: &mut each,
@@ -99,7 +103,7 @@ pub fn replay(
                 part.path.display()
             )));
         }
-        player.play_file(&part.path, keys, if number == 1 { MAGIC } else { &[] })?;
+        player.play_file(&part.path, keys, number == 1)?;
     }
     Ok(player.result)
 }
@@ -117,14 +121,25 @@ struct Player<'a> {
 }
 
 impl Player<'_> {
-    fn play_file(&mut self, path: &Path, keys: &Keys, magic: &[u8]) -> Result<(), ReadError> {
+    fn play_file(&mut self, path: &Path, keys: &Keys, is_first: bool) -> Result<(), ReadError> {
         let (content, damage) = load(path, keys)?;
+        let magic: &[u8] = match is_first {
+            true if content.starts_with(MAGIC_OF_FORMAT_2) => {
+                self.result.compared = false;
+                MAGIC_OF_FORMAT_2
+            }
+            true => MAGIC,
+            false => &[],
+        };
         if content
             .iter()
             .zip(magic)
             .any(|(found, expected)| found != expected)
         {
-            return Err(unreadable(path, "does not start like a recording of format 2"));
+            return Err(unreadable(
+                path,
+                "does not start like a recording of format 2 or 3",
+            ));
         }
         let mut at = magic.len();
         // A frame that the file ends in was being written. If more files follow, their checksums fail.
@@ -155,7 +170,13 @@ impl Player<'_> {
 
     fn play(&mut self, record: Record, path: &Path) -> Result<(), ReadError> {
         let result = &mut self.result;
+        if let Record::Inputs { at, .. } = record {
+            result.seconds = at - *self.start.get_or_insert(at);
+        }
         match record {
+            Record::End(ending) => result.ending = ending,
+            Record::Start { release, .. } if !result.compared => result.release = release,
+            _ if !result.compared => {}
             Record::Start { release, map } => {
                 self.travel = map
                     .travel()
@@ -178,9 +199,8 @@ impl Player<'_> {
                 };
                 self.config = Some(serde_json::from_str(&json).map_err(unknown)?);
             }
-            Record::Inputs { at, mut recording } => {
+            Record::Inputs { mut recording, .. } => {
                 recording.config = self.config.take();
-                result.seconds = at - *self.start.get_or_insert(at);
                 let events = self.replay.play(&recording, &mut *self.travel).map_err(|error| {
                     let Replayed { seconds, release, .. } = &result;
                     let text = format!(
@@ -198,7 +218,6 @@ impl Player<'_> {
                     (self.each)(event);
                 }
             }
-            Record::End(ending) => result.ending = ending,
         }
         Ok(())
     }

@@ -143,16 +143,3 @@ pub(crate) fn answer(witness: NodeId, theirs: Statement, members: &Members, cx: 
             .send_extension(Destination::Node(witness), Class::State, KIND, &message);
     }
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::wire;
-
-    #[test]
-    fn the_first_format_is_written() {
-        let message = ReachMessage::Hears(alloc::vec![(RobotId::from_u128(9), 300)]);
-        let expected = [&[1, 75, 0, 1, 16][..], &[0; 15], &[9, 0xac, 2]].concat();
-        assert_eq!(wire::encode_extension(KIND, &message), expected);
-    }
-}

@@ -8,6 +8,7 @@ use crate::output::Output;
 use crate::time::{Time, UtcTime};
 use crate::transport::SendError;
 use crate::travel::Travel;
+use crate::wire;
 
 /// # Frames, time and outputs
 impl Node {
@@ -17,7 +18,7 @@ impl Node {
     pub fn handle_frame(&mut self, now: Time, from: NodeId, frame: &[u8], travel: &mut dyn Travel) {
         self.note(|| Input::Frame(now, from, frame));
         self.see_pause(now);
-        self.confirm_admission(now, true);
+        self.confirm_admission(now, wire::other_version(frame).is_none());
         self.obey_absences();
         if let Err(error) = self.read_frame(now, from, frame, travel) {
             self.parts.drops.add_unreadable(error, frame, from);

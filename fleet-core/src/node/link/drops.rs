@@ -7,7 +7,7 @@ use crate::coordinator::Coordinator;
 use crate::ids::NodeId;
 use crate::message::{KINDS, Message};
 use crate::node::part::Part;
-use crate::sorted::SortedMap;
+use crate::sorted::{SortedMap, SortedSet};
 use crate::wire::FrameError;
 
 /// Why a node could not use a frame.
@@ -84,6 +84,8 @@ pub(crate) struct DropCounts {
     by_cause: SortedMap<DropCause, Drops>,
     /// Frames that could not be read.
     unreadable: u64,
+    /// The nodes of another wire format that were reported.
+    refused: SortedSet<NodeId>,
 }
 
 impl DropCounts {
@@ -100,6 +102,13 @@ impl DropCounts {
     pub(crate) fn add_unreadable(&mut self, error: FrameError, frame: &[u8], from: NodeId) {
         self.unreadable += 1;
         self.add(DropCause::of(error, frame), from);
+    }
+
+    /// Notes that `node` speaks another wire format, and returns whether that is news. Beyond the size of a whole fleet,
+    /// further nodes are only counted.
+    pub(crate) fn is_newly_refused(&mut self, node: NodeId, config: &Config) -> bool {
+        self.refused.len() < config.limits.robots.saturating_add(config.witnesses.len())
+            && self.refused.insert(node)
     }
 
     pub(crate) const fn unreadable(&self) -> u64 {

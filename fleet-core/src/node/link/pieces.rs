@@ -156,17 +156,6 @@ mod tests {
     }
 
     #[test]
-    fn the_first_format_is_written() {
-        let frames = pieces_of(&[7; 20], 32);
-        assert_eq!(frames.len(), 2);
-        let hash = hash_of(&[7; 20]);
-        assert_eq!(
-            *frames[1].frame,
-            [&[1, 83][..], &hash, &[1, 2, 3, 7, 7, 7]].concat()
-        );
-    }
-
-    #[test]
     fn pieces_fit_their_limit_and_come_together_in_any_order() {
         for (length, longest) in [(33, 32), (100_000, 32), (100_000, 65_536), (5_000, 1_200)] {
             let message = Vec::from_iter((0..length).map(|k: usize| (k % 251) as u8));

@@ -9,6 +9,7 @@ use crate::node::admission::short_introduction;
 use crate::node::link::pieces;
 use crate::node::orders::requests;
 use crate::node::witnesses::{identity, observer, succession};
+use crate::output::Event;
 use crate::stop_result::StopResult;
 use crate::time::Time;
 use crate::travel::Travel;
@@ -24,6 +25,13 @@ impl Node {
     ) -> Result<(), FrameError> {
         if frame.len() > self.config.limits.frame {
             return Err(FrameError::TooLong(frame.len()));
+        }
+        // This comes before the fleet's identity, or the sender would be asked for its card and never be named.
+        if let Some(version) = wire::other_version(frame) {
+            if self.parts.drops.is_newly_refused(from, &self.config) {
+                self.out.event(Event::OtherFormat { node: from, version });
+            }
+            return Err(FrameError::Version(version));
         }
         if wire::extension(frame) != Some(pieces::KIND) {
             return self.read_message(now, from, frame, travel);

@@ -31,9 +31,6 @@ struct Args {
     /// Let this orchestrator go on from a copy of its data folder, and end. Only if all folders of the site are lost
     #[arg(long, conflicts_with = "backup")]
     trust_copy: bool,
-    /// Make this orchestrator's journal readable for earlier builds, and end. Stop the orchestrator first
-    #[arg(long, conflicts_with_all = ["backup", "trust_copy", "observer"])]
-    for_earlier_build: bool,
     #[command(flatten)]
     ros2: Ros2Args,
     #[command(flatten)]
@@ -63,9 +60,6 @@ fn run(args: &Args) -> Result<(), String> {
     }
     if args.trust_copy {
         return orchestrator::trust_copy(&settings);
-    }
-    if args.for_earlier_build {
-        return orchestrator::prepare_for_earlier_build(&settings);
     }
     settings.page = args.page.clone();
     let stop = args.service.stop_flag()?;

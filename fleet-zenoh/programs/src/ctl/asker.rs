@@ -1,5 +1,6 @@
 //! Asking within the time that a command may take, and why nobody answers.
 
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc;
 use std::thread;
 use std::time::{Duration, Instant};
@@ -24,6 +25,8 @@ const LAST: Duration = Duration::from_secs(1);
 /// How long an answer is waited for that will not come, as the certificate does not allow the question. The orchestrators
 /// write down that it was asked.
 const REFUSED: Duration = Duration::from_secs(1);
+/// How long the orchestrators may take to state their wire format, before an order is sent even so.
+const FORMAT: Duration = Duration::from_secs(1);
 
 /// Who asks, and the time that there is.
 pub(super) struct Asker {
@@ -34,6 +37,7 @@ pub(super) struct Asker {
     holder: Option<Identity>,
     link: ZenohSettings,
     order_id: Option<String>,
+    has_checked_format: AtomicBool,
 }
 
 impl Asker {
@@ -78,6 +82,7 @@ impl Asker {
             holder,
             link,
             order_id: args.order_id.clone(),
+            has_checked_format: AtomicBool::new(false),
         })
     }
 
@@ -171,6 +176,14 @@ impl Asker {
         client.within = left - others;
         if self.may_not(verb).is_some() {
             client.within = client.within.min(REFUSED);
+        } else if verb.is_order()
+            && !matches!(verb, Verb::Halt | Verb::Pause)
+            && !self.has_checked_format.swap(true, Ordering::Relaxed)
+        {
+            // What stops robots must not wait for this, and does no harm at a site of another format.
+            let begun = Instant::now();
+            client.check_format(FORMAT.min(client.within / 4))?;
+            client.within = client.within.saturating_sub(begun.elapsed());
         }
         ask(&client).map_err(|error| match error {
             AskError::Silence(_) => Failure::Silence(self.silence(verb, others)),

@@ -1,11 +1,10 @@
-//! A backup of an orchestrator's data, and the ways back: from copies, and to earlier builds.
+//! A backup of an orchestrator's data, and how an orchestrator goes on from a copy.
 
 use std::fs::{self, File};
 use std::io;
 use std::path::Path;
 
 use fleet_core::journal::{Journal, Recovered};
-use fleet_core::ledger::Entry;
 use fleet_core::{Node, NodeId, Time};
 
 use super::reading::Reading;
@@ -70,32 +69,6 @@ pub fn trust_copy(settings: &Settings) -> Result<(), String> {
          data folders. `fleetctl status` then keeps this list up to date"
     );
     print_checks(settings, id, kept)
-}
-
-/// Takes the ages of ended tasks out of the orchestrator's journal, since earlier builds cannot read them.
-///
-/// # Errors
-/// If the orchestrator runs, has no journal, or has left another one behind.
-pub fn prepare_for_earlier_build(settings: &Settings) -> Result<(), String> {
-    let (id, name) = orchestrator(settings)?;
-    let (mut journal, kept) = node::journal_with_keys(&settings.data, &name, settings.keys()?)?;
-    let node = Node::coordinator(settings.config.clone(), id, kept.boot);
-    let node = node::restored(node, kept.entries.clone(), Time::ZERO)?;
-    if let Some(absent) = node.left_behind().next().map(names::node) {
-        return Err(format!(
-            "{absent} was left behind, and an earlier build would take old tasks over from it. First run all orchestrators with this \
-             build, until `fleetctl status` no longer says so"
-        ));
-    }
-    let entries = kept.entries.iter().map(|entry| Entry::decode(entry));
-    let mut entries = Result::<Vec<_>, _>::from_iter(entries).map_err(|error| format!("data: {error}"))?;
-    Entry::for_earlier_build(&mut entries, id);
-    let compacted = journal.compact(entries.iter().map(Entry::encode));
-    compacted.map_err(|error| format!("data: {error}"))?;
-    outln!(
-        "{name}: start it with the earlier build now, unless `fleetctl status` says that it is left behind"
-    );
-    Ok(())
 }
 
 /// Stores the halt of a restore in the `journal` that has `kept` these entries, and notes in the feeds where they end.

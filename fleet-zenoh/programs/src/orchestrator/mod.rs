@@ -33,7 +33,7 @@ use crate::setup::Settings;
 use crate::site::Site;
 use crate::traces::OrchestratorSpans;
 use crate::{Wrong, alerts, holds, names, node, restore, retired, say, scheduler};
-pub use backup::{back_up, prepare_for_earlier_build, trust_copy};
+pub use backup::{back_up, trust_copy};
 use lease::Lease;
 use network::Network;
 use observers::Observers;

@@ -91,7 +91,8 @@ impl Peers {
                         .map(|payload| payload.to_bytes())
                         .unwrap_or_default(),
                 ) {
-                    let _ = query.reply(&key, answer.to_string()).wait(); // the page asks again
+                    let reply = query.reply(&key, answer.to_string());
+                    let _ = reply.attachment(crate::wire_format::attachment()).wait(); // the page asks again
                 }
             }
         };
@@ -108,5 +109,7 @@ impl Peers {
 }
 
 pub(super) fn read<T: DeserializeOwned>(reply: &Reply) -> Option<T> {
-    serde_json::from_slice(&reply.result().ok()?.payload().to_bytes()).ok()
+    let answer = reply.result().ok()?;
+    crate::wire_format::check_answer(answer).ok()?;
+    serde_json::from_slice(&answer.payload().to_bytes()).ok()
 }

@@ -16,7 +16,7 @@ use zenoh::query::Query;
 
 use crate::access::AccessList;
 use crate::ask::Refusal;
-use crate::{Wrong, names, node};
+use crate::{Wrong, names, node, wire_format};
 
 /// The answer to an order about tasks or robots.
 #[derive(Serialize)]
@@ -40,7 +40,8 @@ pub(super) enum Outcome {
 pub(super) fn reply(query: &Query, answer: &impl Serialize) {
     let mut json = to_json(answer);
     names::json::add_all(&mut json);
-    if let Err(error) = query.reply(query.key_expr().clone(), json.to_string()).wait() {
+    let answer = query.reply(query.key_expr().clone(), json.to_string());
+    if let Err(error) = answer.attachment(wire_format::attachment()).wait() {
         warn!("an answer could not be sent: {error}");
     }
 }

@@ -36,11 +36,10 @@ use std::thread::JoinHandle;
 
 use fleet_core::{Event, UtcTime, Waiting};
 use fleet_maps::SiteMap;
-use fleet_site::protocol::{Explain, GetEstimate, List, StopResult, Verb};
+use fleet_site::protocol::{Explain, GetEstimate, List, Question, StopResult, Verb, from_json};
 use fleet_site::traffic::SiteRules;
 use fleet_zenoh::site::shared::disk::DiskWatch;
 use fleet_zenoh::{Handle, Turn};
-use serde_json::Value;
 use zenoh::query::{Query, Queryable};
 use zenoh::{Session, Wait};
 
@@ -53,7 +52,7 @@ use auctions::Auctions;
 pub use audit::Scribe;
 use audit::reply;
 pub use context::Identity;
-use context::{Context, busy, parse, read};
+use context::{Context, busy, read};
 use estimate::OpenEstimates;
 use news::Publishers;
 use open::OpenQueries;
@@ -102,6 +101,9 @@ impl Inbox {
     }
 
     fn ask(&self, query: Query) {
+        if let Err(wrong) = crate::wire_format::check_question(&query) {
+            return self.audit_writer.refuse(&query, &wrong.into());
+        }
         let length = query.payload().map_or(0, |payload| payload.len());
         if length > QUESTION {
             let message = format!("has {length} bytes, more than the {QUESTION} allowed");
@@ -303,9 +305,7 @@ impl Worker {
         match verb {
             Verb::List => reply(query, &views::list(context, List::read(&json()?)?)?),
             Verb::Status => {
-                let question = Some(json()?)
-                    .filter(Value::is_object)
-                    .and_then(|json| parse(&json).ok());
+                let question = from_json(&json()?);
                 let mut status = views::status(context, &question.unwrap_or_default())?;
                 status.news_dropped = self.lost.load(Ordering::Relaxed);
                 reply(query, &status);
@@ -325,10 +325,16 @@ impl Worker {
             Verb::Rollout => reply(query, &rollout::status(context)?),
             Verb::Update => {
                 let last = &mut self.last_rollout_command;
-                reply(query, &rollout::update(context, caller, parse(&json()?)?, last)?);
+                reply(
+                    query,
+                    &rollout::update(context, caller, from_json(&json()?)?, last)?,
+                );
             }
             Verb::Settings => reply(query, &settings::state(context)?),
-            Verb::Configure => reply(query, &settings::configure(context, caller, parse(&json()?)?)?),
+            Verb::Configure => reply(
+                query,
+                &settings::configure(context, caller, from_json(&json()?)?)?,
+            ),
             // The orders above carry their own id or version, so that a repetition changes nothing.
             _ => self.open.give(context, query, verb, caller)?,
         }

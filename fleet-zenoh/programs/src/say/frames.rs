@@ -29,7 +29,8 @@ impl Frames {
         let drops = node.ask(|turn| turn.node.drops().collect::<Vec<_>>()).wait(NODE);
         // A node that has ended, or is late, is noticed elsewhere.
         for (cause, drops) in drops.unwrap_or_default() {
-            if self.is_news(cause, drops.frames) {
+            // An event names each node of another wire format.
+            if !matches!(cause, DropCause::Version(_)) && self.is_news(cause, drops.frames) {
                 warn!("{}", sentence(cause, &names::node(drops.latest_from)));
             }
         }
@@ -52,10 +53,6 @@ impl Frames {
 
 fn sentence(cause: DropCause, from: &str) -> String {
     match cause {
-        DropCause::Version(version) => format!(
-            "{from} speaks version {version} of the wire format, and this program speaks {}: they do not understand each other until one of them is updated",
-            fleet_core::wire::VERSION
-        ),
         DropCause::UnknownKind | DropCause::Trailing => {
             format!("{from} says what this program does not know: it runs a newer release")
         }

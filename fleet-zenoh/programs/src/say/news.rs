@@ -119,6 +119,7 @@ impl Teller {
             | Event::LeftBehind(_)
             | Event::Stranger(_)
             | Event::NotAccepted(_)
+            | Event::OtherFormat { .. }
             | Event::LinkTooNarrow => about_witnesses(event).and_then(|(needs_person, text)| {
                 let level = if needs_person { Level::ERROR } else { Level::INFO };
                 line(level, "news of the witnesses", format!("{me}: {text}"))

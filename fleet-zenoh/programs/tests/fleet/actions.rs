@@ -2,12 +2,12 @@
 
 use std::fs;
 use std::io::{BufRead, BufReader};
-use std::process::{Command, Stdio};
+use std::process::Stdio;
 
 use fleet_deploy::log;
 use serde_json::{Value, json};
 
-use crate::processes::{Build, Fleet, Process, err, out, outside_of_fleets, until};
+use crate::processes::{Fleet, Process, err, out, until};
 
 const ORDER: &str = "WMS-2026-12-26-000417";
 const TABLE: &str = "id,x,y,action,parameters,to_x,to_y,to_action\n\
@@ -133,31 +133,4 @@ fn the_tasks_of_a_round_have_the_actions_of_its_file() {
         fleet.json(&["list", "--phase", "done"]).get(0).cloned()
     });
     assert_eq!(done["results"][0]["text"], "simulated inspect meter=3");
-}
-
-#[test]
-fn an_earlier_robot_does_a_task_with_a_long_name_and_none_with_an_action() {
-    let Some(earlier) = Build::earlier() else { return };
-    for strategy in ["centralized", "distributed", "hybrid"] {
-        let fleet = Fleet::with(
-            &format!("actions-{strategy}"),
-            0,
-            &format!("strategy = {strategy:?}\n"),
-        );
-        let mut old = outside_of_fleets(Command::new(earlier.path("robot")));
-        old.arg("--config").arg(fleet.folder.join("fleet.toml"));
-        old.arg("--data").arg(fleet.folder.join("data"));
-        let _old = Process(
-            old.args(["--id", "robot-1"])
-                .stderr(Stdio::null())
-                .spawn()
-                .unwrap(),
-        );
-        submit(&fleet, &format!("{TABLE}WMS-2026-12-26-000418,9,0,,,,,\n"));
-        assert_eq!(wait_until_done(&fleet, "WMS-2026-12-26-000418"), "robot-1");
-        assert_eq!(fleet.task(ORDER), ("open".to_owned(), None), "{strategy}");
-        let _able = start_robot(&fleet, 2, "pick,inspect");
-        assert_eq!(wait_until_done(&fleet, ORDER), "robot-2");
-        assert_eq!(fleet.json(&["explain", ORDER])["results"], results());
-    }
 }

@@ -3,11 +3,10 @@
 
 use std::fs;
 use std::path::PathBuf;
-use std::process::Command;
 use std::time::{Duration, Instant};
 
 use crate::namespaces::Network;
-use crate::processes::{Build, err, folder, outside_of_fleets, until};
+use crate::processes::{err, folder, program, until};
 use crate::site::{Member, Site};
 
 pub(crate) const ORCHESTRATORS: usize = 3;
@@ -31,27 +30,14 @@ fn fleet(name: &str, named: usize) -> Option<Site> {
 
 /// The same, each member as `change` makes it.
 pub(crate) fn fleet_of(name: &str, named: usize, change: impl Fn(Member) -> Member) -> Option<Site> {
-    fleet_over("tcp", name, named, "", change)
-}
-
-/// The same over links of this protocol, and with `more` in the settings of all.
-pub(crate) fn fleet_over(
-    protocol: &str,
-    name: &str,
-    named: usize,
-    more: &str,
-    change: impl Fn(Member) -> Member,
-) -> Option<Site> {
     let names: Vec<String> = (1..=ORCHESTRATORS).map(orchestrator).collect();
     let settings = folder(&format!("{name}-settings"));
     let write = |file: &str, named: usize| {
-        let links: Vec<String> = (1..=named)
-            .map(|k| format!("{protocol}/10.0.0.{k}:7447"))
-            .collect();
+        let links: Vec<String> = (1..=named).map(|k| format!("tcp/10.0.0.{k}:7447")).collect();
         let gossip = named < ORCHESTRATORS;
         let text = format!(
             "fleet = {name:?}\norchestrators = {names:?}\nsize = {ROBOTS}\n\
-             link = {{ connect = {links:?}, listen = ['{protocol}/0.0.0.0:7447'], gossip = {gossip} }}\n{more}"
+             link = {{ connect = {links:?}, listen = ['tcp/0.0.0.0:7447'], gossip = {gossip} }}\n"
         );
         fs::write(settings.join(file), text).unwrap();
         settings.join(file)
@@ -69,11 +55,11 @@ pub(crate) fn fleet_over(
     Some(Site::on(network, name, members, (None, people)))
 }
 
-/// Certificates for all of a fleet, made by the `fleetctl` of this build; the folder with a folder for each.
-pub(crate) fn certificates(fleet: &str, robots: usize, build: &Build) -> PathBuf {
+/// Certificates for all of a fleet; the folder with a folder for each.
+pub(crate) fn certificates(fleet: &str, robots: usize) -> PathBuf {
     let folder = folder(&format!("{fleet}-certs"));
     let certs = |arguments: &[&str]| {
-        let mut command = outside_of_fleets(Command::new(build.path("fleetctl")));
+        let mut command = program("fleetctl");
         command.args(["certs", "--fleet", fleet, "--authority"]);
         let output = command
             .arg(folder.join("authority"))

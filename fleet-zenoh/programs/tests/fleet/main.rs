@@ -71,8 +71,8 @@ mod traffic;
 #[path = "../../../tests/shared/udp_port.rs"]
 mod udp_port;
 mod updates;
-mod upgrade;
 mod used_ids;
 mod vehicles;
 mod warehouse;
 mod wifi;
+mod wire_format;

@@ -47,47 +47,6 @@ pub(crate) fn path(name: &str) -> &'static str {
     path
 }
 
-/// Where programs are from.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub(crate) enum Build {
-    /// The one that is tested.
-    This,
-    /// An earlier one, whose programs are in this folder.
-    Earlier(PathBuf),
-}
-
-impl Build {
-    /// The earlier build in the folder that `FLEET_OLD_BIN` names. `None` if it names none, which is then said, or, with
-    /// `FLEET_REQUIRE_OLD_BIN=1`, a failure.
-    pub(crate) fn earlier() -> Option<Self> {
-        let folder = std::env::var_os("FLEET_OLD_BIN").map(PathBuf::from);
-        let has_all = |folder: &PathBuf| PROGRAMS.iter().all(|(name, _)| folder.join(name).is_file());
-        let found = folder.filter(has_all).map(Build::Earlier);
-        if found.is_none() {
-            leave_out(
-                "FLEET_REQUIRE_OLD_BIN",
-                "FLEET_OLD_BIN does not name a folder with the programs of an earlier build",
-            );
-        }
-        found
-    }
-
-    /// Where a program is.
-    pub(crate) fn path(&self, name: &str) -> PathBuf {
-        match self {
-            Build::This => path(name).into(),
-            Build::Earlier(folder) => folder.join(name),
-        }
-    }
-
-    /// Whether its `fleetctl` has this command.
-    pub(crate) fn has_command(&self, command: &str) -> bool {
-        let mut fleetctl = Command::new(self.path("fleetctl"));
-        let help = fleetctl.args([command, "--help"]).output();
-        help.unwrap().status.success()
-    }
-}
-
 /// A command without what the environment of the test says of fleets.
 pub(crate) fn outside_of_fleets(mut command: Command) -> Command {
     for (variable, _) in std::env::vars_os() {
@@ -237,7 +196,8 @@ impl Fleet {
         Fleet::begin(name, robots, &folder, "tls", more)
     }
 
-    fn begin(name: &str, robots: usize, folder: &Path, protocol: &str, more: &str) -> Self {
+    /// One in a `folder` that already has what it needs, such as the certificates for the `protocol` `tls`.
+    pub(crate) fn begin(name: &str, robots: usize, folder: &Path, protocol: &str, more: &str) -> Self {
         let endpoint = format!("{protocol}/127.0.0.1:{}", free_port());
         let has_lease = more.contains("timing.lease") || more.contains("timing = {");
         let lease = if has_lease { "" } else { SHORT_LEASE };

@@ -186,6 +186,7 @@ fn a_halt_is_confirmed_by_a_status_with_values_of_a_later_build() {
         let reply = move |query: zenoh::query::Query| {
             query
                 .reply(query.key_expr().clone(), answer.to_string())
+                .attachment(fleet_core::wire::VERSION.to_string())
                 .wait()
                 .unwrap();
         };

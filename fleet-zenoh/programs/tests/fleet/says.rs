@@ -77,7 +77,7 @@ fn an_orchestrator_says_what_an_operator_wants_to_know() {
             " INFO robot-1 has joined, start 1",
             " INFO tasks since the last count: ",
             " WARN no robot that is there can do heavy: robot-1 cannot lift, robot-2 cannot lift",
-            " WARN newcomer speaks version 9 of the wire format",
+            "ERROR orchestrator-1: newcomer is refused: it speaks wire format 9 of an unknown release",
             " WARN robot-2 is lost",
         ],
     );

@@ -11,7 +11,7 @@ use fleet_deploy::{answers, log};
 use serde_json::{Value, json};
 
 use crate::namespaces::Network;
-use crate::processes::{Build, Process, err, folder, until, until_ok};
+use crate::processes::{Process, err, folder, path, until, until_ok};
 
 /// Seconds without an answer of a link that works: probes go once a second.
 const SILENCE: f64 = 2.5;
@@ -24,7 +24,6 @@ pub(crate) struct Member {
     pub(crate) name: String,
     config: PathBuf,
     environment: Vec<(String, String)>,
-    build: Build,
     /// The named place at which a robot starts.
     place: Option<String>,
 }
@@ -37,7 +36,6 @@ impl Member {
             name: name.to_owned(),
             config: config.to_owned(),
             environment: Vec::new(),
-            build: Build::This,
             place: None,
         }
     }
@@ -54,12 +52,6 @@ impl Member {
         self.place = Some(place.to_owned());
         self
     }
-
-    /// As this build has it.
-    pub(crate) fn of_build(mut self, build: Build) -> Self {
-        self.build = build;
-        self
-    }
 }
 
 /// A fleet at work.
@@ -69,8 +61,6 @@ pub(crate) struct Site {
     processes: Vec<Option<Process>>,
     /// Where people are, if not in the middle, and how they are set up.
     people: (Option<usize>, PathBuf),
-    /// Whose `fleetctl` people have.
-    pub(crate) people_have: Build,
     tasks: BTreeSet<String>,
     // It goes after those who live in it.
     pub(crate) network: Network,
@@ -101,7 +91,6 @@ impl Site {
             folder: folder(name),
             processes: Vec::new(),
             people,
-            people_have: Build::This,
             tasks: BTreeSet::new(),
             members,
         };
@@ -138,8 +127,8 @@ impl Site {
     /// The command that starts a program on its machine.
     pub(crate) fn command(&self, name: &str) -> Command {
         let member = &self.members[self.place(name)];
-        let program = member.build.path(member.program);
-        let mut command = self.network.on(member.machine, &program);
+        let program = Path::new(path(member.program));
+        let mut command = self.network.on(member.machine, program);
         command.arg("--config").arg(&member.config);
         command.arg("--data").arg(self.data(name));
         match member.program {
@@ -174,29 +163,6 @@ impl Site {
         self.processes[place] = None;
     }
 
-    /// Which build a program is of.
-    pub(crate) fn build(&self, name: &str) -> &Build {
-        &self.members[self.place(name)].build
-    }
-
-    /// Stops a program in good order, and starts it as another build has it, with what it left behind.
-    #[track_caller]
-    pub(crate) fn restart_as(&mut self, name: &str, build: Build) {
-        let place = self.place(name);
-        let process = self.processes[place].take().unwrap();
-        process.signal("TERM");
-        let (code, _) = process.end();
-        assert_eq!(code, Some(0), "{name}: {}", self.said(name));
-        self.members[place].build = build;
-        self.start(name);
-        until("it is ready", || {
-            let ended = self.processes[place].as_mut().unwrap().0.try_wait().unwrap();
-            let said = self.said(name);
-            assert_eq!(ended, None, "{name} has ended: {said}");
-            said.contains(": ready, ").then_some(()) // earlier builds go on in other words
-        });
-    }
-
     /// What a program has said on its standard error, since it was started.
     pub(crate) fn said(&self, name: &str) -> String {
         fs::read_to_string(self.folder.join(format!("{name}.err"))).unwrap()
@@ -214,10 +180,10 @@ impl Site {
     /// What people ask.
     pub(crate) fn ctl(&self, arguments: &[&str]) -> Command {
         let (machine, config) = &self.people;
-        let fleetctl = self.people_have.path("fleetctl");
+        let fleetctl = Path::new(path("fleetctl"));
         let mut command = match machine {
-            Some(machine) => self.network.on(*machine, &fleetctl),
-            None => self.network.in_the_middle(&fleetctl),
+            Some(machine) => self.network.on(*machine, fleetctl),
+            None => self.network.in_the_middle(fleetctl),
         };
         command.arg("--config").arg(config);
         command.args(["--timeout", "30", "--json"]).args(arguments);

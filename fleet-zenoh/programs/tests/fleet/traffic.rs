@@ -10,7 +10,6 @@ mod order_ids;
 mod puppet;
 mod restore;
 mod shift;
-mod upgrade;
 
 use std::fs;
 use std::path::Path;

@@ -134,19 +134,3 @@ impl Part for Attempts {
         self.running.values().map(|attempt| attempt.repeat.next()).min()
     }
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::wire;
-
-    #[test]
-    fn the_first_format_is_written() {
-        let id = ConfirmationId { boot: 3, number: 4 };
-        let effects = alloc::vec![Effect::Task(TaskId::from_u128(9), Order::default())];
-        let store = [&[1, 76, 0, 3, 4, 5, 1, 1, 16][..], &[0; 15], &[9, 0, 0, 0, 0]].concat();
-        let encode = |message| wire::encode_extension(KIND, &message);
-        assert_eq!(encode(ConfirmationMessage::Store(id, 5, effects)), store);
-        assert_eq!(encode(ConfirmationMessage::Stored(id, 5)), [1, 76, 1, 3, 4, 5]);
-    }
-}

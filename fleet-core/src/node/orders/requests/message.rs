@@ -42,23 +42,3 @@ pub(crate) enum RequestMessage {
     DescribeHalts(u64),
     HaltRecords(u64, Result<Vec<Halt>, Refusal>),
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::orders::{Command, Right};
-    use crate::wire;
-
-    #[test]
-    fn the_first_format_is_written() {
-        let frame = |message| wire::encode_extension(KIND, &message);
-        let task = [&[16][..], &[0; 15], &[9]].concat();
-        let order = Order::new(5, Command::Cancel(alloc::vec![TaskId::from_u128(9)]));
-        let bytes = [&[1, 82, 0, 7, 1, 5, 1, 7, 1][..], &task, &[0; 6]].concat();
-        assert_eq!(frame(RequestMessage::Order(7, order)), bytes);
-        let refused =
-            RequestMessage::Ended(TaskId::from_u128(9), Err(Refusal::NotAllowed(Some(Right::List))));
-        assert_eq!(frame(refused), [&[1, 82, 3][..], &task, &[1, 28, 1, 4]].concat());
-        assert_eq!(frame(RequestMessage::Message(alloc::vec![8])), [1, 82, 6, 1, 8]);
-    }
-}

@@ -65,10 +65,13 @@ mod tests {
     use crate::time::UtcTime;
 
     #[test]
-    fn the_first_format_is_written() {
+    fn a_tag_comes_off_its_frame() {
         let frame = tagged([4, 3, 2, 1], &[1, 9]);
-        assert_eq!(*frame, [1, 86, 0, 4, 3, 2, 1, 1, 9]);
         assert_eq!(wire::untagged(&frame), (Some([4, 3, 2, 1]), &[1, 9][..]));
+    }
+
+    #[test]
+    fn an_identity_is_stored_in_the_first_format() {
         let identity = Identity {
             is_founded: true,
             recoveries: 2,

@@ -65,10 +65,9 @@ mod tests {
     use super::*;
     use crate::ids::NodeId;
     use crate::ledger::Entry;
-    use crate::wire;
 
     #[test]
-    fn the_first_format_is_written() {
+    fn an_edition_is_stored_in_the_first_format() {
         let edition = Edition {
             number: 2,
             witnesses: alloc::vec![NodeId::from_u128(1)],
@@ -78,25 +77,8 @@ mod tests {
         let bytes = [&[2, 1, 16][..], &[0; 15], &[1, 1, 16], &[0; 15], &[4, 1, 3]].concat();
         assert_eq!(to_document(&edition), [&[1][..], &bytes].concat());
         assert_eq!(
-            Entry::Witnesses(edition.clone()).encode(),
+            Entry::Witnesses(edition).encode(),
             [&[1, 15][..], &bytes].concat()
-        );
-        let frame = |message| wire::encode_extension(KIND, &message);
-        assert_eq!(
-            frame(SuccessionMessage::Edition(edition)),
-            [&[1, 81, 2][..], &bytes].concat()
-        );
-        let state = State {
-            stamp: (3, 4),
-            edition: 2,
-            wish: Wish::Leave,
-            can_complete: true,
-            setup: [9; 4],
-            reach: (3, 7),
-        };
-        assert_eq!(
-            frame(SuccessionMessage::State(state)),
-            [1, 81, 0, 3, 4, 2, 2, 1, 9, 9, 9, 9, 3, 7]
         );
     }
 }

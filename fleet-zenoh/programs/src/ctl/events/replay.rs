@@ -99,12 +99,20 @@ fn show(log: &Path, replayed: &Replayed, json: bool) {
     };
     let Replayed {
         run,
+        release,
         inputs,
         decisions,
         awards,
         ..
     } = replayed;
     let (log, time) = (log.display(), clock(replayed.seconds));
+    if !replayed.compared {
+        outln!(
+            "{log}, run {run}: read {time} {ending}, but not replayed: its frames have wire format 1, so only the \
+             fleetctl of release {release} can repeat its decisions"
+        );
+        return;
+    }
     outln!(
         "{log}, run {run}: the same {decisions} decisions ({awards} awards) from {inputs} inputs, {time} {ending}"
     );

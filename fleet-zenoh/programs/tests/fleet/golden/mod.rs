@@ -9,7 +9,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-use crate::processes::{Build, until_ok};
+use crate::processes::until_ok;
 use epochs::Epochs;
 use stage::Stage;
 
@@ -45,7 +45,7 @@ fn path(name: &str) -> PathBuf {
 fn play(name: &str) {
     let path = path(name);
     let recorder = std::env::var_os("FLEET_RECORD").map(PathBuf::from);
-    let mut stage = Stage::new(name, recorder.clone().map_or(Build::This, Build::Earlier));
+    let mut stage = Stage::new(name, recorder.clone());
     let text = fs::read_to_string(&path).unwrap();
     let (mut lines, mut recorded) = (text.lines().peekable(), String::new());
     let mut epochs = Epochs::default();

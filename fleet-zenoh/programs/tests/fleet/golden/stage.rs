@@ -11,11 +11,12 @@ use std::sync::{Arc, Mutex};
 use zenoh::query::{ConsolidationMode, Query, QueryTarget};
 use zenoh::{Session, Wait};
 
-use crate::processes::{Build, LONG, Process, err, fed, folder, free_port, out, outside_of_fleets, until};
+use crate::processes::{LONG, Process, err, fed, folder, free_port, out, outside_of_fleets, path, until};
 
 /// The programs of one transcript, and a client that listens to them.
 pub(super) struct Stage {
-    build: Build,
+    /// The folder of the programs that record a transcript, if they are not those of this build.
+    recorder: Option<PathBuf>,
     folder: PathBuf,
     endpoint: String,
     page: String,
@@ -27,9 +28,9 @@ pub(super) struct Stage {
 }
 
 impl Stage {
-    pub(super) fn new(name: &str, build: Build) -> Self {
+    pub(super) fn new(name: &str, recorder: Option<PathBuf>) -> Self {
         Stage {
-            build,
+            recorder,
             folder: folder(&format!("golden-{name}")),
             endpoint: String::new(),
             page: String::new(),
@@ -72,7 +73,11 @@ impl Stage {
     }
 
     fn command(&self, program: &str) -> Command {
-        let mut command = outside_of_fleets(Command::new(self.build.path(program)));
+        let file = self
+            .recorder
+            .as_ref()
+            .map_or_else(|| path(program).into(), |folder| folder.join(program));
+        let mut command = outside_of_fleets(Command::new(file));
         command.current_dir(&self.folder).args(["--fleet", "golden"]);
         if self.folder.join("fleet.toml").exists() {
             command.args(["--config", "fleet.toml"]);

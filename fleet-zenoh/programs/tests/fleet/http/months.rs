@@ -140,20 +140,13 @@ fn an_ended_task_is_forgotten_although_its_orchestrator_restarts_all_the_time() 
     assert!(is_forgotten);
 
     fleet.orchestrator = None;
-    let has_ages = |fleet: &Fleet| {
-        let storage = FileStorage::open(fleet.folder.join("data/orchestrator-1.journal")).unwrap();
-        let entries = Journal::open(storage).unwrap().1.entries;
+    let storage = FileStorage::open(fleet.folder.join("data/orchestrator-1.journal")).unwrap();
+    let entries = Journal::open(storage).unwrap().1.entries;
+    assert!(
         entries
             .iter()
             .any(|entry| matches!(Entry::decode(entry), Ok(Entry::Uptime(_))))
-    };
-    assert!(has_ages(&fleet));
-    let mut back = fleet.command("orchestrator");
-    let back = back
-        .args(["--id", "orchestrator-1", "--for-earlier-build"])
-        .output()
-        .unwrap();
-    assert!(back.status.success() && !has_ages(&fleet), "{}", err(&back));
+    );
     fleet.start_orchestrator();
     assert_eq!(fleet.task("one").0, "open");
 }
@@ -174,12 +167,6 @@ fn two_orchestrators_work_on_without_the_third_and_restore_it_when_it_is_back() 
     assert!(out(&site.ctl(&["status"], "")).contains("o1 was away for too long"));
 
     site.running[1] = None;
-    let back = site.command(1).arg("--for-earlier-build").output().unwrap();
-    assert!(
-        !back.status.success() && err(&back).contains("o1 was left behind"),
-        "{}",
-        err(&back)
-    );
     (0..2).for_each(|k| site.start(k));
     until_ok("the first leads again, with the tasks of the others", || {
         let status = site.status(0);

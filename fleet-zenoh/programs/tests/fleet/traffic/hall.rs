@@ -12,9 +12,7 @@ use fleet_site::protocol::{GetStatus, GetTraffic, Location, Received, Status, Tr
 use fleet_zenoh::site::node;
 use serde_json::{Value, json};
 
-use crate::processes::{
-    Build, Process, err, fed, folder, out, outside_of_fleets, program, three_orchestrators, until, until_ok,
-};
+use crate::processes::{Process, err, fed, folder, out, program, three_orchestrators, until, until_ok};
 
 /// Two rooms, two corridors between them, and a corridor that ends at the store.
 const ROOMS: &str = "type octile\nheight 7\nwidth 16\nmap
@@ -66,8 +64,6 @@ pub(crate) fn delivery(id: &str, from: &str, to: &str) -> Value {
 
 pub(super) struct Hall {
     pub(super) folder: PathBuf,
-    /// That of the orchestrators and robots that start from now on.
-    pub(super) build: Build,
     endpoints: Vec<String>,
     processes: BTreeMap<String, Process>,
     client: Client,
@@ -87,15 +83,6 @@ pub(super) struct Closest {
 impl Hall {
     /// Starts the orchestrators. `map` writes the map into the folder; `settings` end the file of all programs.
     pub(super) fn open(name: &str, map: impl FnOnce(&Path) -> PathBuf, settings: &str) -> Self {
-        Hall::open_as(&Build::This, name, map, settings)
-    }
-
-    pub(super) fn open_as(
-        build: &Build,
-        name: &str,
-        map: impl FnOnce(&Path) -> PathBuf,
-        settings: &str,
-    ) -> Self {
         let folder = folder(name);
         let (endpoints, text) = three_orchestrators(name, &folder);
         let text = format!("{text}map = {:?}\nrobot.capacity = [1]\n{settings}", map(&folder));
@@ -109,7 +96,6 @@ impl Hall {
         };
         let mut hall = Hall {
             folder,
-            build: build.clone(),
             endpoints,
             processes: BTreeMap::new(),
             client,
@@ -120,13 +106,6 @@ impl Hall {
         }
         hall.until_whole();
         hall
-    }
-
-    fn program(&self, name: &str) -> Command {
-        match &self.build {
-            Build::This => program(name),
-            earlier => outside_of_fleets(Command::new(earlier.path(name))),
-        }
     }
 
     fn spawn(&mut self, name: &str, command: &mut Command) {
@@ -140,12 +119,12 @@ impl Hall {
     pub(super) fn start_orchestrator(&mut self, name: &str) {
         let endpoint = self.endpoints[name[1..].parse::<usize>().unwrap() - 1].clone();
         let arguments = ["--config", "fleet.toml", "--listen", &endpoint];
-        self.spawn(name, self.program("orchestrator").args(arguments));
+        self.spawn(name, program("orchestrator").args(arguments));
     }
 
     /// What `orchestrator` prints with arguments that make it end at once.
     pub(super) fn run_orchestrator(&self, line: &str) -> Result<String, String> {
-        let mut command = self.program("orchestrator");
+        let mut command = program("orchestrator");
         command.current_dir(&self.folder).args(["--config", "fleet.toml"]);
         let output = command.args(line.split(' ')).output().unwrap();
         output.status.success().then(|| out(&output)).ok_or(err(&output))
@@ -158,7 +137,7 @@ impl Hall {
         fs::write(self.folder.join(&file), format!("{own}\n{common}")).unwrap();
         self.spawn(
             name,
-            self.program("robot")
+            program("robot")
                 .args(["--config", &file, "--site", site])
                 .args(more),
         );

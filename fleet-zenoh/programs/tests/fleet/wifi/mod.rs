@@ -17,7 +17,7 @@ use serde_json::{Value, json};
 
 use crate::chaos::{ORCHESTRATORS, certificates, orchestrator, robot};
 use crate::namespaces::Network;
-use crate::processes::{Build, err, folder, until};
+use crate::processes::{err, folder, until};
 use crate::site::{Member, Site};
 use crate::traffic::TRAFFIC;
 use crate::traffic::hall::{delivery, rooms};
@@ -64,7 +64,7 @@ fn site(
     };
     let certs = protocol
         .ends_with("tls")
-        .then(|| certificates(&name, robots, &Build::This));
+        .then(|| certificates(&name, robots));
     let mut text = format!("fleet = {name:?}\norchestrators = {names:?}\nlink.{link}\n");
     text.extend(
         certs
