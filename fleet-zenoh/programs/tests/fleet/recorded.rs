@@ -1,13 +1,12 @@
 //! What the programs of the first build wrote that fleets were run with, in the hands of this build. `record.sh` in the folder
 //! `tests/formats` has recorded it. The modules have what later releases added.
 
-#![allow(deprecated)] // the frozen types of settings must go on reading what they read
-
 mod ages;
 mod archive;
 mod body;
 mod halts;
 mod orders;
+mod readings;
 mod site;
 
 use std::fs;
@@ -17,7 +16,7 @@ use std::time::Duration;
 
 use fleet_core::{Abilities, Ability, Strategy};
 use fleet_deploy::log;
-use fleet_deploy::settings::{File, Settings};
+use fleet_deploy::setup::Settings;
 use fleet_zenoh::Tls;
 use fleet_zenoh::certs::{Authority, Request, Role, State};
 use serde_json::Value;
@@ -30,7 +29,7 @@ pub(crate) fn recorded(name: &str) -> PathBuf {
         .join(name)
 }
 
-fn text(name: &str) -> String {
+pub(crate) fn text(name: &str) -> String {
     fs::read_to_string(recorded(name)).unwrap()
 }
 
@@ -38,6 +37,13 @@ fn text(name: &str) -> String {
 pub(crate) fn answered(recording: &str, path: &str) -> Value {
     let mut answers: Value = text(&format!("{recording}/answers.json")).parse().unwrap();
     answers.get_mut(path).expect(path).take()
+}
+
+/// Checks that `halt` is a locked halt of the whole site, with this author and reason.
+#[track_caller]
+pub(crate) fn assert_is_lock(halt: &Value, author: &str, why: &str) {
+    assert!(halt["locked"] == true && halt["all"] == true, "{halt}");
+    assert!(halt["by"] == author && halt["why"] == why, "{halt}");
 }
 
 /// Checks that `orchestrator` knows its data folder for a backup with these open tasks, and lets it go on from there.
@@ -53,7 +59,7 @@ fn trust_backup(orchestrator: &mut Command, open_tasks: usize) {
 }
 
 fn settings(name: &str) -> Settings {
-    File::parse(&text(name)).and_then(Settings::of).unwrap()
+    Settings::parse(&text(name)).unwrap()
 }
 
 /// Tasks as `fleetctl list` shows them, by id.
@@ -139,8 +145,6 @@ fn recorded_settings_mean_what_they_meant() {
         (config.heartbeat, config.remember),
         (Duration::from_millis(400), Duration::from_secs(600))
     );
-    let reports = orchestrator.reports.unwrap();
-    assert_eq!((reports.rate, reports.keep.bytes), (40_000, 32 << 20));
 
     let robot = settings("robot.toml");
     let body = robot.as_robot().unwrap();
@@ -160,6 +164,27 @@ fn a_recorded_log_is_judged() {
         "{verdict:?}"
     );
     assert_eq!(verdict.overlaps, [""; 0]);
+}
+
+#[test]
+fn a_fleet_goes_on_with_its_certificates() {
+    let folder = folder("recorded-certificates");
+    for (holder, from) in [
+        ("orchestrator-1", "orchestrator-1"),
+        ("robot-1", "robot-1-again"),
+        ("anna", "anna"),
+    ] {
+        copy(
+            &recorded("first/certs").join(from),
+            &folder.join("certs").join(holder),
+        );
+    }
+    let fleet = Fleet::begin("recorded", 1, &folder, "tls", "");
+    let output = fleet.ctl_with(&["submit"], "id,x,y\nnew,2,2\n");
+    assert!(output.status.success(), "{}", err(&output));
+    until("the task is done", || {
+        (fleet.task("new").0 == "done").then_some(())
+    });
 }
 
 #[test]

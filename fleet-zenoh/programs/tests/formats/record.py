@@ -4,9 +4,12 @@
 PROGRAMS is the folder of the programs. FOLDER gets a new folder for each PART, by default for all:
 
 - `site`: the data and a backup of a site with traffic control, whose robot has died in a bay with a load, and answers about it.
+  The site has a locked halt and an interruptible task too.
 - `orders`: the data and a backup of a site with halted robots, a retired one, and orders with ids.
 - `halts`: the data and a backup of a site with named halts, a locked one, an ended one, and a refused order with an id.
 - `witnesses`: the data of a fleet without a server that has replaced a witness.
+- `founded`: the data of a founded fleet without a server, with a stranded load, a locked halt, an interruptible task, and orders
+  that a former witness has yet to hand over. One robot has the folder of another fleet.
 - `ages`: the journal of an orchestrator with two ended tasks of different ages.
 - `archive`: the first entries of a segment of the history's archive, their index, and the journal with their task.
 - `body`: the lines between `robot` and a body. `<` is from the body, `>` is to it, and `$` has the arguments of `fleetctl`.
@@ -38,6 +41,7 @@ Json = dict[str, Any]
 T = TypeVar("T")
 
 SECONDS = 60
+UNCONFIRMED = 4  # the exit code of `fleetctl` if a robot or a majority has not answered
 
 SITE = {
     "hall.map": "type octile\nheight 3\nwidth 10\nmap\n..........\n....@@....\n..........\n",
@@ -58,7 +62,7 @@ traffic = { radius = 0.3, tolerance = 0.1, robots = 1, parking = ["park"] }
 }
 BOX = {"id": "box", "stops": [{"site": "park", "load": [2]}, {"site": "shelf", "load": [-2]}]}
 PALLET = {"id": "pallet", "stops": [{"site": "shelf", "load": [5]}, {"site": "scales"}, {"site": "dock", "load": [-5]}]}
-WELD = {"id": "weld", "stops": [{"site": "dock"}], "needs": ["welder"]}
+WELD = {"id": "weld", "stops": [{"site": "dock"}], "needs": ["welder"], "interruptible": True}
 
 ORDERS = {
     # The ids of orders are remembered for a century, so that the recording does not expire.
@@ -69,6 +73,16 @@ size = 4
 }
 WAITING = {"stops": [{"x": 1, "y": 1}], "needs": ["welder"]}
 WITNESSES = 'fleet = "alone"\nwitnesses = ["r1", "r2", "r3"]\ntiming.lease = 3.0\ndata = "data"\n'
+FOUNDED = {
+    # A task that is older than half of `remember` is not handed over, so that is a century.
+    "settings.toml": """timing.remember = 3.2e9
+succession.require_founding = true
+on_loss_with_load = "ask"
+robot.capacity = [10]
+""",
+}
+CRATE = {"id": "crate", "robot": "r5", "stops": [{"x": 0, "y": 0, "load": [5]}, {"x": 50, "y": 0, "load": [-5]}]}
+COUNT = {"id": "count", "stops": [{"x": 1, "y": 1}, {"x": 2, "y": 1}, {"x": 3, "y": 1}], "needs": ["scanner"], "interruptible": 2}
 # An orchestrator notes how long it has run 64 times in each `remember`, which is once a second here.
 AGES = {"settings.toml": "timing = { keep = 60.0, remember = 64.0 }\n"}
 # The index of a segment has a key of this many bytes for each event. It begins with a hash of the event's id.
@@ -144,6 +158,12 @@ class Fleet:
         if self.start("fleetctl", "--timeout", str(SECONDS), *arguments).wait():
             sys.exit(f"error: fleetctl {' '.join(arguments)} has failed")
 
+    def lock(self, author: str, why: str) -> None:
+        """Gives a locked halt of the whole site, which some robots cannot confirm."""
+        halting = self.start("fleetctl", "--timeout", "5", "halt", "--all", "--lock", "--as", author, "--why", why)
+        if halting.wait() not in {0, UNCONFIRMED}:
+            sys.exit("error: the halt has failed")
+
     def save(self, orchestrator: subprocess.Popen[bytes], into: Path) -> None:
         """Takes a backup, stops the orchestrator, and keeps both folders."""
         if self.start("orchestrator", "--id", "orchestrator-1", "--backup", "backup").wait():
@@ -172,6 +192,54 @@ class Fleet:
             return None if "error" in answer else answer
 
         return until(f"{path} is answered", answered)
+
+
+class Robots(Fleet):
+    """A fleet without a server, whose first witnesses are `r1`, `r2` and `r3`."""
+
+    def __init__(self, programs: Path, stack: ExitStack, settings: str = "") -> None:
+        super().__init__(programs, stack, {"settings.toml": ""})
+        write(self.folder, {"fleet.toml": WITNESSES + settings})
+        self.endpoints: dict[str, str] = {}
+        self.running: dict[str, subprocess.Popen[bytes]] = {}
+
+    def start(self, program: str, *arguments: str) -> subprocess.Popen[bytes]:
+        laptop = ["--connect", self.endpoint] if program == "fleetctl" else []
+        return super().start(program, *laptop, *arguments)
+
+    def start_robots(self, *names: str, speed: float = 1.0) -> None:
+        """Each one connects to the robots that run, and to the laptop."""
+        for name in names:
+            connect = ",".join([self.endpoint, *(self.endpoints[other] for other in self.running if other != "laptop")])
+            self.endpoints[name] = f"tcp/127.0.0.1:{free_port()}"
+            own = ["--id", name, "--speed", str(speed), "--listen", self.endpoints[name]]
+            self.running[name] = self.start("robot", *own, "--connect", connect)
+
+    def start_laptop(self) -> None:
+        """Starts an observer. Do that before the robots start."""
+        own = ["--id", "laptop", "--listen", self.endpoint, "--http", f"127.0.0.1:{self.http}"]
+        self.running["laptop"] = self.start("orchestrator", "--observer", "--events=false", *own)
+
+    def found(self) -> None:
+        until("the fleet is founded", lambda: self.start("fleetctl", "found").wait() == 0)
+        self.until_joined()
+
+    def until_joined(self) -> None:
+        until("all have joined", lambda: len(self.ask("robots")["robots"]) == len(self.running) - 1)
+
+    def kill(self, *names: str) -> None:
+        """Switches these programs off at once, so that none hands its seat over."""
+        processes = [self.running.pop(name) for name in names]
+        for process in processes:
+            process.kill()
+        for process in processes:
+            process.wait()
+
+    def keep(self, into: Path, *names: str) -> None:
+        (into / "data").mkdir(exist_ok=True)
+        for name in names:
+            for kind in ["journal", "witnesses"]:
+                shutil.copy(self.folder / f"data/{name}.{kind}", into / "data")
 
 
 class Body:
@@ -288,7 +356,10 @@ def record_site(programs: Path, into: Path, stack: ExitStack) -> None:
     fleet.ctl("traffic", "close", "spill", "4,2", "6,3")
     until("the load is stranded", lambda: any(event["what"] == "stranded" for event in fleet.ask("events")["events"]))
     until("the lease of the bay ends", lambda: fleet.ask("resources")["resources"][0]["holders"][0]["slot"] is None)
-    answers = {path: fleet.ask(path) for path in ["traffic", "resources", "tasks/pallet", "events", "events?limit=2", "history"]}
+    fleet.lock("anna", "a robot has died")
+    paths = ["traffic", "resources", "tasks/pallet", "tasks/weld", "events", "events?limit=2", "history"]
+    answers = {path: fleet.ask(path) for path in paths}
+    answers["status"] = {"halts": fleet.ask("status")["halts"]}
     answers["orders/acknowledge"] = fleet.ask("orders/acknowledge", {"alert": "impossible"})
     fleet.save(orchestrator, into)
     write(into, SITE | {"answers.json": by_line(answers)})
@@ -350,30 +421,78 @@ def record_halts(programs: Path, into: Path, stack: ExitStack) -> None:
 
 
 def record_witnesses(programs: Path, into: Path, stack: ExitStack) -> None:
-    fleet = Fleet(programs, stack, {"settings.toml": ""})
-    write(fleet.folder, {"fleet.toml": WITNESSES})
-    endpoints: list[str] = []
-    robots = []
-    for name in ["r1", "r2", "r3", "r4"]:
-        connect = ["--connect", ",".join(endpoints)] if endpoints else []
-        endpoints.append(f"tcp/127.0.0.1:{free_port()}")
-        robots.append(fleet.start("robot", "--id", name, "--listen", endpoints[-1], *connect))
-    laptop = ["--id", "laptop", "--observer", "--events=false", "--http", f"127.0.0.1:{fleet.http}"]
-    fleet.start("orchestrator", *laptop, "--connect", ",".join(endpoints))
-    until("all have joined", lambda: len(fleet.ask("robots")["robots"]) == len(robots))
+    fleet = Robots(programs, stack)
+    fleet.start_laptop()
+    fleet.start_robots("r1", "r2", "r3", "r4")
+    fleet.until_joined()
     fleet.ask("orders/submit", {"tasks": [WAITING | {"id": "weld"}]})
     fleet.ask("orders/halt", {"all": True, "why": "visitors"})
 
     # A witness that is stopped lets a running robot take its place first.
-    robots[0].terminate()
-    robots[0].wait()
+    fleet.running["r1"].terminate()
+    fleet.running["r1"].wait()
     time.sleep(3)  # until all have stored the last step of the change
     answers = {"status": {"halts": fleet.ask("status")["halts"]}}
-    for robot in robots:
-        robot.kill()
-        robot.wait()
-    shutil.copytree(fleet.folder / "data", into / "data", ignore=shutil.ignore_patterns("laptop.*", "r1.*", "*.lock"))
+    fleet.kill(*fleet.running)
+    fleet.keep(into, "r2", "r3", "r4")
     write(into, {"answers.json": by_line(answers)})
+
+
+def record_foreign_folder(programs: Path, into: Path, stack: ExitStack) -> None:
+    fleet = Robots(programs, stack, FOUNDED["settings.toml"])
+    fleet.start_laptop()
+    fleet.start_robots("r1", "r2", "r3", "r6")
+    fleet.found()
+    fleet.kill(*fleet.running)
+    fleet.keep(into, "r6")
+
+
+def record_handover(fleet: Robots, into: Path) -> None:
+    """Gives orders to `r1`, which does not know that it was replaced, and keeps its files once it has packed them."""
+    fleet.start_laptop()
+    fleet.start_robots("r1")
+    fleet.until_joined()
+    fleet.lock("bob", "a spill")
+    until("r1 has the task", lambda: "is kept" in str(fleet.send("orders/submit", {"tasks": [WAITING | {"id": "late"}]})))
+    fleet.kill("laptop")
+
+    # `r2` tells it who the witnesses are now. They lack a majority, so the handover cannot end.
+    journal = fleet.folder / "data/r1.journal"
+    copies = journal.read_bytes().count(b"a spill")
+    fleet.start_robots("r2")
+    until("r1 has packed its orders", lambda: journal.read_bytes().count(b"a spill") > copies)
+    time.sleep(3)  # until it has stored the rest
+    fleet.kill("r1", "r2")
+    fleet.keep(into, "r1")
+
+
+def record_founded(programs: Path, into: Path, stack: ExitStack) -> None:
+    record_foreign_folder(programs, into, stack)
+    fleet = Robots(programs, stack, FOUNDED["settings.toml"])
+    fleet.start_laptop()
+    fleet.start_robots("r1", "r2", "r3", "r4")
+    fleet.start_robots("r5", speed=0.01)
+    fleet.found()
+    fleet.ask("orders/submit", {"tasks": [{"id": "errand", "robot": "r4", "stops": [{"x": 1, "y": 0}]}, CRATE, COUNT]})
+    until("the errand is done", lambda: fleet.send("tasks/errand").get("phase") == "done")
+    until("r5 has the load", lambda: fleet.send("tasks/crate").get("stops_done") == 1)
+    fleet.kill("r5")
+    until("the load is stranded", lambda: fleet.ask("tasks/crate").get("stranded"))
+    fleet.lock("anna", "a robot has died")
+
+    fleet.kill("r1")
+    until("r4 has taken its place", lambda: sorted(fleet.ask("status")["observes"]) == ["r2", "r3", "r4"])
+    time.sleep(3)  # until all have stored the last step of the change
+    answers = {path: fleet.ask(path) for path in ["tasks/errand", "tasks/crate", "tasks/count"]}
+    answers["status"] = {"halts": fleet.ask("status")["halts"]}
+    fleet.kill(*fleet.running)
+    fleet.keep(into, "r2", "r3", "r4", "r5")
+
+    # A laptop with its old folder would tell `r1` who the witnesses are.
+    for path in fleet.folder.glob("data/laptop.*"):
+        path.unlink()
+    record_handover(fleet, into)
+    write(into, FOUNDED | {"answers.json": by_line(answers)})
 
 
 def record_ages(programs: Path, into: Path, stack: ExitStack) -> None:
@@ -476,6 +595,7 @@ PARTS = {
     "orders": record_orders,
     "halts": record_halts,
     "witnesses": record_witnesses,
+    "founded": record_founded,
     "ages": record_ages,
     "archive": record_archive,
     "body": record_body,

@@ -6,14 +6,16 @@ use std::process::Stdio;
 use serde_json::{Value, json};
 use ureq::Agent;
 
-use super::{answered, recorded, text, trust_backup};
+use super::{answered, assert_is_lock, recorded, text, trust_backup};
 use crate::processes::{Fleet, LONG, Process, copy, err, folder, program, until, until_ok};
 
 const SITE: &str = "facd32eb/site";
 /// This one also has a backup, and its floor is in format 2, with the size of the robot.
 const WITH_HISTORY: &str = "0bc8b400/site";
-/// The same site, as the newest release stores it.
-const NEWEST: &str = "89a0a581/site";
+/// The same site, as the last build before 0.1 stores it.
+const BEFORE_0_1: &str = "89a0a581/site";
+/// The same site in version 0.1. Anna has locked it after the robot's death, and the task `weld` is interruptible.
+const LOCKED: &str = "8cea1adc/site";
 
 /// An orchestrator with the recorded data, and without a robot that could tell it anything.
 struct Orchestrator {
@@ -214,7 +216,7 @@ fn an_orchestrator_has_the_floor_bay_load_alert_and_feed_that_were_stored() {
     the_site_is_as_it_was(&Orchestrator::start(SITE, "data"));
 }
 
-fn has_sizes_and_history_too(site: &'static str, data: &str) {
+fn has_sizes_and_history_too(site: &'static str, data: &str) -> Orchestrator {
     let orchestrator = Orchestrator::start(site, data);
     let checks = &orchestrator.get("status")["restore"];
     assert_eq!(checks.is_object(), data == "backup", "{checks}");
@@ -226,24 +228,42 @@ fn has_sizes_and_history_too(site: &'static str, data: &str) {
     the_site_is_as_it_was(&orchestrator);
     the_robot_has_its_size(&orchestrator);
     the_history_is_whole(&orchestrator);
+    orchestrator
 }
 
 #[test]
 fn an_orchestrator_also_has_the_sizes_and_the_history_that_were_stored() {
-    for site in [WITH_HISTORY, NEWEST] {
+    for site in [WITH_HISTORY, BEFORE_0_1] {
         has_sizes_and_history_too(site, "data");
     }
 }
 
 #[test]
 fn a_backup_brings_the_whole_site_back() {
-    for site in [WITH_HISTORY, NEWEST] {
+    for site in [WITH_HISTORY, BEFORE_0_1] {
         has_sizes_and_history_too(site, "backup");
+    }
+}
+
+#[test]
+fn a_site_and_its_backup_have_the_locked_halt_and_the_interruptible_task() {
+    for data in ["data", "backup"] {
+        let orchestrator = has_sizes_and_history_too(LOCKED, data);
+        let halts = orchestrator.get("status")["halts"].take();
+        let halts = halts.as_array().unwrap();
+        // A restored site has one more.
+        assert_eq!(halts.len(), 1 + usize::from(data == "backup"), "{halts:?}");
+        let lock = halts.iter().find(|halt| halt["by"] == "anna").unwrap();
+        assert_is_lock(lock, "anna", "a robot has died");
+        assert_eq!(*lock, answered(LOCKED, "status")["halts"][0]);
+        assert_eq!(orchestrator.get("tasks/box")["phase"], "done");
+        assert_eq!(orchestrator.get("tasks/weld")["interruptible"], 1);
     }
 }
 
 fn delivers_the_load(name: &str, site: &str) {
     let settings = text(&format!("{site}/settings.toml"));
+    let lock = (site == LOCKED).then(|| answered(site, "status")["halts"][0].take());
     let site = recorded(site);
     let more = format!("map = {:?}\n{settings}", site.join("hall.toml"));
     let fleet = Fleet::resumed(name, 0, &site.join("data"), &more);
@@ -252,6 +272,15 @@ fn delivers_the_load(name: &str, site: &str) {
     let mut command = fleet.command("robot");
     command.args(["--id", "amr-1", "--site", "scales", "--log"]);
     let _robot = Process(command.arg(fleet.log(1)).spawn().unwrap());
+    if let Some(lock) = lock {
+        until_ok("the robot obeys the lock", || {
+            let status = fleet.status();
+            (status["robots"][0]["halt"] == "halted")
+                .then_some(())
+                .ok_or(status)
+        });
+        fleet.json(&["resume", "--halt", lock["name"].as_str().unwrap()]);
+    }
     until("it is done", || (fleet.task("pallet").0 == "done").then_some(()));
     let log = fs::read_to_string(fleet.log(1)).unwrap();
     assert!(
@@ -271,6 +300,11 @@ fn a_robot_delivers_its_load_from_floor_that_is_stored_in_format_2() {
 }
 
 #[test]
-fn a_robot_of_the_newest_release_delivers_its_load() {
-    delivers_the_load("recorded-newest", NEWEST);
+fn a_robot_of_the_last_build_before_0_1_delivers_its_load() {
+    delivers_the_load("recorded-before-0-1", BEFORE_0_1);
+}
+
+#[test]
+fn a_robot_delivers_its_load_once_the_lock_has_ended() {
+    delivers_the_load("recorded-locked", LOCKED);
 }
