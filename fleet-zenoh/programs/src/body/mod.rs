@@ -137,6 +137,7 @@ pub trait Body: Send {
         Vec::new()
     }
     /// Tells the body in each step whether the robot's checks forbid all motion, also the steps that only hold its place.
+    /// A body that wraps another one must pass this on, and [`pricing`](Self::pricing) too.
     fn set_unsafe(&mut self, _is_unsafe: bool) {}
     /// Returns what the robot adds to its bids. See [`fleet_core::Body::pricing`].
     fn pricing(&self) -> Option<Arc<dyn Pricing>> {
