@@ -547,28 +547,17 @@ fn a_task_is_done_once_whichever_answer_of_the_node_is_lost() {
     assert!(cases.filter(|(tick, answers)| run(*tick, *answers)).count() >= 10);
 }
 
-/// A journal file that is removed at the end.
-struct File(std::path::PathBuf);
-
-impl File {
-    fn new(test: &str) -> Self {
-        File(std::env::temp_dir().join(format!("fleet-core-pilot-{}-{test}", std::process::id())))
-    }
-}
-
-impl Drop for File {
-    fn drop(&mut self) {
-        let _ = std::fs::remove_file(&self.0);
-        let _ = std::fs::remove_file(self.0.with_extension("lock"));
-    }
-}
-
 #[test]
 fn a_restarted_robot_counts_its_start_joins_again_and_stays_halted() {
-    let (file, network, id) = (File::new("restart"), MemoryNetwork::new(), RobotId::from_u128(10));
+    let folder = tempfile::tempdir().unwrap();
+    let (file, network, id) = (
+        folder.path().join("journal"),
+        MemoryNetwork::new(),
+        RobotId::from_u128(10),
+    );
     let open = |process, network: &MemoryNetwork| {
         let (me, link) = (robot(10, &Cart::at(0.0)), network.join(id.node()));
-        Pilot::open(&file.0, config(), me, process, link, Euclidean, Cart::at(0.0)).unwrap()
+        Pilot::open(&file, config(), me, process, link, Euclidean, Cart::at(0.0)).unwrap()
     };
     let node = Node::coordinator(config(), CHIEF, 1).unwrap();
     let (mut chief, mut pilot) = (Driver::new(node, network.join(CHIEF)), open(1, &network));
@@ -594,9 +583,10 @@ fn a_restarted_robot_counts_its_start_joins_again_and_stays_halted() {
 
 #[test]
 fn a_pilot_refuses_a_robot_with_the_number_of_a_witness() {
-    let (file, cart) = (File::new("witness"), Cart::at(0.0));
+    let folder = tempfile::tempdir().unwrap();
+    let (file, cart) = (folder.path().join("journal"), Cart::at(0.0));
     let (me, link) = (robot(100, &cart), MemoryNetwork::new().join(CHIEF));
-    let error = Pilot::open(&file.0, config(), me, 1, link, Euclidean, cart)
+    let error = Pilot::open(&file, config(), me, 1, link, Euclidean, cart)
         .err()
         .unwrap();
     assert!(matches!(error, StartError::Witness(CHIEF)), "{error}");
@@ -608,13 +598,14 @@ fn a_pilot_refuses_a_robot_with_the_number_of_a_witness() {
 
 #[test]
 fn a_coordinator_with_the_number_of_a_robot_is_refused_while_that_runs() {
-    let (file, network) = (File::new("number"), MemoryNetwork::new());
+    let folder = tempfile::tempdir().unwrap();
+    let (file, network) = (folder.path().join("journal"), MemoryNetwork::new());
     let node = Node::robot(config(), robot(100, &Cart::at(0.0)), 1).unwrap();
     let (journal, _) = Journal::open(MemoryStorage::new()).unwrap();
     let robot = Driver::with_journal(node, network.join(CHIEF), journal);
     let coordinator = |boot| Node::coordinator(config(), CHIEF, boot);
 
-    let error = Driver::open(&file.0, network.join(CHIEF), coordinator).unwrap_err();
+    let error = Driver::open(&file, network.join(CHIEF), coordinator).unwrap_err();
     assert!(matches!(error, StartError::SameNumber(CHIEF)), "{error}");
     assert!(
         error.to_string().contains("a robot and a coordinator both"),
@@ -627,5 +618,5 @@ fn a_coordinator_with_the_number_of_a_robot_is_refused_while_that_runs() {
     assert_eq!(events, [Event::KeptOut(Outside::SameNumber(CHIEF))]);
 
     drop(robot);
-    Driver::open(&file.0, network.join(CHIEF), coordinator).unwrap();
+    Driver::open(&file, network.join(CHIEF), coordinator).unwrap();
 }

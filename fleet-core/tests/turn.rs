@@ -11,6 +11,7 @@ use fleet_core::{
     Output, Place, Report, Robot, RobotId, RobotSpec, StartError, Stop, Strategy, Task, TaskId, TaskSpec,
     Time, Turn, UtcTime,
 };
+use tempfile::TempDir;
 
 const CHIEF: NodeId = NodeId::from_u128(100);
 const ROBOT: RobotId = RobotId::from_u128(1);
@@ -138,25 +139,8 @@ fn a_turn_does_what_the_node_does() {
     assert_eq!(chief.node.halt_of(ROBOT), HaltState::Halting);
 }
 
-/// A folder for one test, removed when it ends.
-struct Folder(PathBuf);
-
-impl Folder {
-    fn new(test: &str) -> Self {
-        let path = std::env::temp_dir().join(format!("fleet-core-turn-{}-{test}", std::process::id()));
-        fs::create_dir_all(&path).unwrap();
-        Folder(path)
-    }
-
-    fn journal(&self) -> PathBuf {
-        self.0.join("chief.journal")
-    }
-}
-
-impl Drop for Folder {
-    fn drop(&mut self) {
-        let _ = fs::remove_dir_all(&self.0);
-    }
+fn journal(folder: &TempDir) -> PathBuf {
+    folder.path().join("chief.journal")
 }
 
 fn open(file: &Path) -> Result<Driver<MemoryTransport, FileStorage>, StartError> {
@@ -175,37 +159,37 @@ fn refusal(file: &Path) -> String {
 
 #[test]
 fn a_journal_that_is_opened_again_has_counted_the_start_and_kept_the_tasks() {
-    let folder = Folder::new("again");
-    let mut first = open(&folder.journal()).unwrap();
+    let folder = TempDir::new().unwrap();
+    let mut first = open(&journal(&folder)).unwrap();
     assert_eq!(first.node().boot(), 1);
     let taken = first.turn(Time::ZERO, &mut Euclidean).submit(task(TASK));
     taken.unwrap();
     first.step(Time::ZERO, &mut Euclidean);
-    let used = refusal(&folder.journal());
+    let used = refusal(&journal(&folder));
     assert!(
         used.contains("chief.journal: ") && used.contains("stop the other process"),
         "{used}"
     );
     drop(first);
 
-    let second = open(&folder.journal()).unwrap();
+    let second = open(&journal(&folder)).unwrap();
     assert_eq!(second.node().boot(), 2);
     assert!(second.node().record(TASK).is_some());
 }
 
 #[test]
 fn a_node_can_ask_the_others_before_it_takes_part() {
-    let folder = Folder::new("joining");
+    let folder = TempDir::new().unwrap();
     let network = MemoryNetwork::new();
     let node = |boot| Ok(Node::robot(Config::new(CHIEF), robot(), boot)?.joining(5));
-    let fleet = Driver::open(folder.journal(), network.join(ROBOT.node()), node).unwrap();
+    let fleet = Driver::open(journal(&folder), network.join(ROBOT.node()), node).unwrap();
     assert!(!fleet.node().takes_part());
 }
 
 #[test]
 fn a_damaged_journal_is_left_as_it_is_and_the_error_says_what_to_do() {
-    let folder = Folder::new("damaged");
-    let (file, name) = (folder.journal(), folder.journal().display().to_string());
+    let folder = TempDir::new().unwrap();
+    let (file, name) = (journal(&folder), journal(&folder).display().to_string());
     drop(open(&file).unwrap());
     let mut bytes = fs::read(&file).unwrap();
     let last = bytes.len() - 1;
@@ -230,8 +214,8 @@ fn a_damaged_journal_is_left_as_it_is_and_the_error_says_what_to_do() {
 
 #[test]
 fn a_folder_that_does_not_exist_is_named() {
-    let folder = Folder::new("missing");
-    let missing = folder.0.join("not-there");
+    let folder = TempDir::new().unwrap();
+    let missing = folder.path().join("not-there");
     let refused = refusal(&missing.join("chief.journal"));
     assert!(refused.starts_with(&missing.display().to_string()), "{refused}");
     assert!(refused.contains("create it first"), "{refused}");

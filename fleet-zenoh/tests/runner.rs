@@ -1,7 +1,6 @@
 //! Nodes on threads of their own, over real sessions.
 
 use std::collections::BTreeMap;
-use std::path::Path;
 use std::sync::mpsc::{Receiver, RecvTimeoutError, channel};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -103,7 +102,8 @@ fn a_coordinator_and_three_robots_finish_ten_tasks() {
 #[test]
 fn a_journal_on_disk_is_there_after_a_restart() {
     let ((session, _), fleet) = (listening(&[]), new_fleet());
-    let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("{}.journal", std::process::id()));
+    let folder = tempfile::tempdir().unwrap();
+    let path = folder.path().join("chief.journal");
     let open = || {
         let (journal, kept) = Journal::open(FileStorage::open(&path).unwrap()).unwrap();
         let node = Node::coordinator(config(), CHIEF, kept.boot).unwrap();
@@ -125,8 +125,6 @@ fn a_journal_on_disk_is_there_after_a_restart() {
     let runner = open();
     let records = runner.handle().ask(|turn| turn.node.records().count());
     assert_eq!(records.wait(LONG), Ok(all as usize));
-    drop(runner);
-    std::fs::remove_file(&path).unwrap();
 }
 
 #[test]

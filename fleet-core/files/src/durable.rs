@@ -6,82 +6,69 @@ use std::fs::{self, File, OpenOptions};
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
-/// The end of a file's name while the file is written.
-#[doc(hidden)]
-pub const NEW: &str = ".new";
-
-/// The step that the system refused, for callers whose messages name it.
-#[doc(hidden)]
-#[derive(Debug)]
-#[non_exhaustive]
-pub struct Refused {
-    /// The step as a verb, such as `create`.
-    pub what: &'static str,
-    /// The file that the step was about.
-    pub path: PathBuf,
-    /// What the system said.
-    pub source: io::Error,
-}
-
-impl From<Refused> for io::Error {
-    fn from(refused: Refused) -> Self {
-        refused.source
-    }
-}
-
-fn refused(what: &'static str, path: &Path) -> impl FnOnce(io::Error) -> Refused {
-    let path = path.to_owned();
-    move |source| Refused { what, path, source }
-}
+use atomic_write_file::AtomicWriteFile;
 
 /// Puts `content` in the place of the file at `path`, or creates it. A reader finds the old content or the new one, also after a
-/// power cut. Meanwhile there is a file whose name has `.new` at its end.
+/// power cut. Meanwhile there is a hidden file beside it.
 ///
 /// # Errors
 /// If the system refuses. The file then has the old content or the new one.
 pub fn replace(path: &Path, content: impl AsRef<[u8]>) -> io::Result<()> {
-    Ok(replace_with(File::options(), path, content.as_ref())?)
+    commit(draft(path)?, content.as_ref())
 }
 
-/// Like [`replace`], with the permissions of `options`.
+/// Like [`replace`], but only the owner can read the new file.
 #[doc(hidden)]
-pub fn replace_with(options: OpenOptions, path: &Path, content: &[u8]) -> Result<(), Refused> {
-    let draft = with_ending(path, NEW);
-    write_and_rename(options, &draft, path, |file| file.write_all(content))?;
-    sync_beside(path).map_err(refused("sync the folder of", path))
+pub fn replace_private(path: &Path, content: &[u8]) -> io::Result<()> {
+    commit(open(path, 0o600, false)?, content)
 }
 
-/// Lets `fill` write the file `draft`, and renames that to `path`. After an error no draft is left.
-///
-/// The file is whole under its new name, but that name is durable only after [`sync_beside`].
+/// Replaces a file that exists, also through a link. Its owner and permissions stay, because root may change the secret of a
+/// service's user.
 #[doc(hidden)]
-pub fn write_and_rename(
-    mut options: OpenOptions,
-    draft: &Path,
-    path: &Path,
-    fill: impl FnOnce(&mut File) -> io::Result<()>,
-) -> Result<(), Refused> {
-    write(options.create(true).truncate(true), draft, fill)
-        .and_then(|()| fs::rename(draft, path).map_err(refused("replace", path)))
-        .inspect_err(|_| _ = fs::remove_file(draft))
+pub fn replace_secret(path: &Path, text: &str) -> io::Result<()> {
+    commit(open(&path.canonicalize()?, 0o600, true)?, text.as_bytes())
+}
+
+/// Opens a hidden file that replaces the one at `path` when it is committed, and is deleted when it is dropped.
+#[doc(hidden)]
+pub fn draft(path: &Path) -> io::Result<AtomicWriteFile> {
+    open(path, 0o666, false)
+}
+
+/// Returns the name of the file that the [`draft`] called `name` was to replace. A crash leaves a draft behind.
+#[doc(hidden)]
+pub fn target_of_draft(name: &str) -> Option<&str> {
+    let (target, random) = name.strip_prefix('.')?.rsplit_once('.')?;
+    (random.len() == 6).then_some(target)
+}
+
+/// With `inherit`, `path` must not be a symbolic link: the file would get the link's permissions, and anyone could write it.
+#[cfg_attr(not(unix), allow(unused_mut, unused_variables))]
+fn open(path: &Path, mode: u32, inherit: bool) -> io::Result<AtomicWriteFile> {
+    let mut options = AtomicWriteFile::options();
+    #[cfg(unix)]
+    {
+        use std::os::unix::fs::OpenOptionsExt as _;
+
+        use atomic_write_file::unix::OpenOptionsExt as _;
+        options.mode(mode).preserve_mode(inherit).preserve_owner(inherit);
+    }
+    options.open(path)
+}
+
+fn commit(mut file: AtomicWriteFile, content: &[u8]) -> io::Result<()> {
+    file.write_all(content)?;
+    file.commit()
 }
 
 /// Creates a file that only its owner can read. It never overwrites one, which may hold the only copy of a key.
 #[doc(hidden)]
-pub fn create_secret(path: &Path, text: &str) -> Result<(), Refused> {
-    write(owner_only().create_new(true), path, |file| {
-        file.write_all(text.as_bytes())
-    })
-}
-
-fn write(
-    options: &mut OpenOptions,
-    path: &Path,
-    fill: impl FnOnce(&mut File) -> io::Result<()>,
-) -> Result<(), Refused> {
-    let mut file = options.write(true).open(path).map_err(refused("create", path))?;
-    fill(&mut file).map_err(refused("write", path))?;
-    file.sync_all().map_err(refused("sync", path))
+pub fn create_secret(path: &Path, text: &str) -> io::Result<()> {
+    let mut file = owner_only().write(true).create_new(true).open(path)?;
+    file.write_all(text.as_bytes())?;
+    file.sync_all()?;
+    sync_beside(path)
 }
 
 /// Returns options with which a new file can be read only by its owner. Only Unix systems have such permissions.
@@ -128,12 +115,6 @@ pub fn rotate(path: &Path, files: u32) -> io::Result<()> {
 pub fn numbered(path: &Path, number: u32) -> PathBuf {
     match number {
         0 => path.to_owned(),
-        _ => with_ending(path, &format!(".{number}")),
+        _ => path.with_added_extension(number.to_string()),
     }
-}
-
-fn with_ending(path: &Path, ending: &str) -> PathBuf {
-    let mut name = path.as_os_str().to_owned();
-    name.push(ending);
-    name.into()
 }

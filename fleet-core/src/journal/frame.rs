@@ -5,7 +5,7 @@
 
 use alloc::vec::Vec;
 
-use super::crc::crc32;
+use crc32fast::Hasher;
 
 /// Bytes before the payload.
 pub(super) const HEAD: usize = 12;
@@ -55,7 +55,14 @@ fn payload_length(journal: &[u8], at: usize) -> Option<usize> {
 
 /// The check of the head.
 fn check(at: u64, length: u32) -> u32 {
-    crc32(crc32(0, &at.to_le_bytes()), &length.to_le_bytes())
+    crc32(crc32fast::hash(&at.to_le_bytes()), &length.to_le_bytes())
+}
+
+/// Continues the checksum `crc` over `bytes`.
+fn crc32(crc: u32, bytes: &[u8]) -> u32 {
+    let mut hasher = Hasher::new_with_initial(crc);
+    hasher.update(bytes);
+    hasher.finalize()
 }
 
 /// The number at byte `at`, if there is one.

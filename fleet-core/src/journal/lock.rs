@@ -29,7 +29,7 @@ mod tests {
 
     #[test]
     fn the_lock_ends_though_a_child_process_has_the_file_open() {
-        let path = std::env::temp_dir().join(std::format!("fleet-lock-{}", std::process::id()));
+        let path = tempfile::NamedTempFile::new().unwrap();
         let open = || File::create(&path).unwrap();
         let file = open();
         let inherited = file.try_clone().unwrap();
@@ -38,6 +38,5 @@ mod tests {
         drop(lock);
         assert!(FileLock::take(open()).is_ok());
         drop(inherited);
-        std::fs::remove_file(&path).unwrap();
     }
 }

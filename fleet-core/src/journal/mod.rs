@@ -44,7 +44,6 @@
 //! frame is one sync.
 
 mod content;
-mod crc;
 mod error;
 #[cfg(feature = "std")]
 mod file;

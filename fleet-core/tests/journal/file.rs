@@ -2,22 +2,20 @@
 
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process;
 
 use fleet_core::journal::{FileError, FileStorage, Journal, MAX_BYTES, OpenError, Recovered, Storage};
+use tempfile::TempDir;
 
 /// A folder for one test, removed when it ends.
-pub(crate) struct Folder(PathBuf);
+pub(crate) struct Folder(TempDir);
 
 impl Folder {
-    pub(crate) fn new(test: &str) -> Self {
-        let path = std::env::temp_dir().join(format!("fleet-core-journal-{}-{test}", process::id()));
-        fs::create_dir_all(&path).expect("a folder for the test");
-        Folder(path)
+    pub(crate) fn new() -> Self {
+        Folder(TempDir::new().expect("a folder for the test"))
     }
 
     pub(crate) fn file(&self) -> PathBuf {
-        self.0.join("node.journal")
+        self.0.path().join("node.journal")
     }
 
     /// The names of the files in it, sorted.
@@ -37,19 +35,13 @@ impl Folder {
     }
 }
 
-impl Drop for Folder {
-    fn drop(&mut self) {
-        let _ = fs::remove_dir_all(&self.0);
-    }
-}
-
 fn open(path: &Path) -> (Journal<FileStorage>, Recovered) {
     Journal::open(FileStorage::open(path).expect("free")).expect("a journal")
 }
 
 #[test]
 fn a_file_keeps_entries_over_restarts() {
-    let folder = Folder::new("restarts");
+    let folder = Folder::new();
     for boot in 1..6_u32 {
         let (mut journal, recovered) = open(&folder.file());
         assert_eq!(recovered.boot, boot);
@@ -65,7 +57,7 @@ fn a_file_keeps_entries_over_restarts() {
 
 #[test]
 fn a_file_is_compacted_and_written_to_after_that() {
-    let folder = Folder::new("compact");
+    let folder = Folder::new();
     let (mut journal, _) = open(&folder.file());
     for _ in 0..100 {
         journal.append(&[0; 100]).expect("room");
@@ -88,7 +80,7 @@ fn a_file_is_compacted_and_written_to_after_that() {
 
 #[test]
 fn a_long_file_is_written_while_its_entries_come_and_a_refusal_changes_nothing() {
-    let folder = Folder::new("parts");
+    let folder = Folder::new();
     let (mut journal, _) = open(&folder.file());
     let entry = |k: u8| vec![k; 300_000 + usize::from(k)];
     let mut written = 0;
@@ -111,7 +103,7 @@ fn a_long_file_is_written_while_its_entries_come_and_a_refusal_changes_nothing()
 
 #[test]
 fn a_torn_file_is_mended() {
-    let folder = Folder::new("torn");
+    let folder = Folder::new();
     let (mut journal, _) = open(&folder.file());
     for entry in [b"kept", b"torn"] {
         journal.append(entry).expect("room");
@@ -120,7 +112,7 @@ fn a_torn_file_is_mended() {
     drop(journal);
     let bytes = fs::read(folder.file()).expect("there");
     fs::write(folder.file(), &bytes[..bytes.len() - 1]).expect("writable");
-    fs::write(folder.0.join("node.journal.new"), b"left by a crash").expect("writable");
+    fs::write(folder.0.path().join("node.journal.new"), b"left by a crash").expect("writable");
     let (journal, recovered) = open(&folder.file());
     assert_eq!(recovered.entries, [b"kept"]);
     assert_eq!(recovered.damaged_tail, Some(20));
@@ -131,7 +123,7 @@ fn a_torn_file_is_mended() {
 
 #[test]
 fn two_opens_of_one_file_are_refused() {
-    let folder = Folder::new("lock");
+    let folder = Folder::new();
     let (journal, _) = open(&folder.file()); // which has replaced the file once
     let error = FileStorage::open(folder.file()).expect_err("in use");
     assert!(matches!(error, FileError::InUse(_)), "{error}");
@@ -139,15 +131,15 @@ fn two_opens_of_one_file_are_refused() {
         error.to_string().contains("node.journal: this journal is in use"),
         "{error}"
     );
-    FileStorage::open(folder.0.join("another")).expect("another file is free");
+    FileStorage::open(folder.0.path().join("another")).expect("another file is free");
     drop(journal);
     FileStorage::open(folder.file()).expect("free again");
 }
 
 #[test]
 fn a_missing_folder_is_named() {
-    let folder = Folder::new("missing");
-    let error = FileStorage::open(folder.0.join("none/node.journal")).expect_err("no folder");
+    let folder = Folder::new();
+    let error = FileStorage::open(folder.0.path().join("none/node.journal")).expect_err("no folder");
     assert!(
         matches!(&error, FileError::NoFolder(path) if path.ends_with("none")),
         "{error}"
@@ -158,7 +150,7 @@ fn a_missing_folder_is_named() {
 
 #[test]
 fn what_cannot_be_a_file_says_so() {
-    let folder = Folder::new("folder");
+    let folder = Folder::new();
     fs::create_dir(folder.file()).expect("a folder");
     let error = FileStorage::open(folder.file()).expect_err("a folder");
     assert!(error.to_string().contains("cannot open the file"), "{error}");
@@ -168,7 +160,7 @@ fn what_cannot_be_a_file_says_so() {
 
 #[test]
 fn a_file_of_somebody_else_is_left_alone() {
-    let folder = Folder::new("other");
+    let folder = Folder::new();
     fs::write(folder.file(), b"shopping list").expect("writable");
     let refused = Journal::open(FileStorage::open(folder.file()).expect("free"));
     assert!(matches!(refused, Err(OpenError::NotAJournal)));
@@ -177,7 +169,7 @@ fn a_file_of_somebody_else_is_left_alone() {
 
 #[test]
 fn a_file_too_long_for_a_journal_is_not_read() {
-    let folder = Folder::new("long");
+    let folder = Folder::new();
     let file = fs::File::create(folder.file()).expect("writable");
     file.set_len(MAX_BYTES + 1).expect("a sparse file"); // takes no room
     let error = FileStorage::open(folder.file()).expect("free").read();
@@ -186,16 +178,16 @@ fn a_file_too_long_for_a_journal_is_not_read() {
 
 #[test]
 fn a_replacement_that_fails_leaves_the_old_file() {
-    let folder = Folder::new("replace");
+    let folder = Folder::new();
     let (mut journal, _) = open(&folder.file());
     journal.append(b"kept").expect("room");
     journal.sync().expect("a disk that works");
     // A folder in the way of the new file: it cannot be removed like a file.
-    fs::create_dir(folder.0.join("node.journal.new")).expect("a folder");
+    fs::create_dir(folder.0.path().join("node.journal.new")).expect("a folder");
     let error = journal.compact([b"new".to_vec()]).expect_err("in the way");
     assert!(error.to_string().contains("node.journal.new"), "{error}");
     assert!(journal.is_poisoned());
-    fs::remove_dir(folder.0.join("node.journal.new")).expect("empty");
+    fs::remove_dir(folder.0.path().join("node.journal.new")).expect("empty");
     drop(journal);
     let (_, recovered) = open(&folder.file());
     assert_eq!(recovered.entries, [b"kept"]);

@@ -43,6 +43,6 @@ fn the_memory_storage_does_what_every_storage_must() {
 
 #[test]
 fn the_file_storage_does_what_every_storage_must() {
-    let folder = Folder::new("storage");
+    let folder = Folder::new();
     check(FileStorage::open(folder.file()).expect("free"));
 }

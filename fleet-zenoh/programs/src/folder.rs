@@ -99,8 +99,8 @@ mod tests {
 
     #[test]
     fn a_copy_of_a_folder_is_told_from_the_same_one_under_another_name() {
-        let place = std::env::temp_dir().join(format!("fleet-folder-{}", std::process::id()));
-        let (first, copy, moved) = (place.join("first"), place.join("copy"), place.join("moved"));
+        let place = tempfile::tempdir().unwrap();
+        let [first, copy, moved] = ["first", "copy", "moved"].map(|name| place.path().join(name));
         fs::create_dir_all(&first).unwrap();
         fs::create_dir_all(&copy).unwrap();
         assert!(!Folder::of(&first, "c1").is_copy());
@@ -116,6 +116,5 @@ mod tests {
         assert!(!copied.has_had_halt());
         copied.settle().unwrap();
         assert!(!Folder::of(&copy, "c1").is_copy());
-        fs::remove_dir_all(place).unwrap();
     }
 }

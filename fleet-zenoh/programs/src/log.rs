@@ -256,9 +256,8 @@ mod tests {
 
     #[test]
     fn a_full_log_gets_a_number_and_four_older_ones_stay() {
-        let folder = std::env::temp_dir().join(format!("fleet-log-{}", std::process::id()));
-        std::fs::create_dir_all(&folder).unwrap();
-        let (path, robot) = (folder.join("robot.log"), RobotId::from_u128(1));
+        let folder = tempfile::tempdir().unwrap();
+        let (path, robot) = (folder.path().join("robot.log"), RobotId::from_u128(1));
         for _ in 0..6 {
             File::create(&path).unwrap().set_len(LONGEST).unwrap();
             let mut log = Log::open(Some(&path), robot).unwrap();
@@ -267,7 +266,6 @@ mod tests {
         let lines = read(&[path]).unwrap();
         assert_eq!((lines.len(), &*lines[0].what), (1, "down"));
         assert_eq!(std::fs::read_dir(&folder).unwrap().count(), 5);
-        std::fs::remove_dir_all(folder).unwrap();
     }
 
     #[test]

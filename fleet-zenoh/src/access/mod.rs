@@ -165,7 +165,7 @@ mod tests {
     #[test]
     fn a_list_in_which_two_have_one_id_is_refused() {
         let robot = "robot.00000000-0000-0000-0000-000000000001";
-        let path = std::env::temp_dir().join(format!("fleet-access-{}.json", std::process::id()));
+        let path = tempfile::NamedTempFile::new().unwrap().into_temp_path();
         let read = |live: &str| {
             std::fs::write(&path, format!(r#"{{"fleet": "blue", "live": [{live}]}}"#)).unwrap();
             Access::read(&path).map_err(|error| error.to_string())
@@ -176,6 +176,5 @@ mod tests {
         let mixed = read(&format!(r#""{robot}.1", "{other}.2""#)).unwrap_err();
         assert!(mixed.contains("`live`"), "{mixed}");
         assert!(read(r#""king.a.1""#).unwrap_err().contains("`role`"));
-        std::fs::remove_file(&path).unwrap();
     }
 }

@@ -4,7 +4,7 @@ use std::fs::File;
 use std::io::Read;
 use std::path::Path;
 
-use fleet_files::durable::{self, Refused};
+use fleet_files::durable;
 
 use super::error::CertsError;
 
@@ -43,18 +43,10 @@ pub(crate) fn read(path: &Path) -> Result<String, CertsError> {
 
 /// Puts a file in the place of another one, or makes it. Who reads it meanwhile reads the old one or the new one.
 pub(crate) fn replace(path: &Path, text: &str) -> Result<(), CertsError> {
-    durable::replace_with(File::options(), path, text.as_bytes()).map_err(refused)
+    durable::replace(path, text).map_err(failed("replace", path))
 }
 
 /// Makes a file that nobody but its owner can read.
 pub(crate) fn create_secret(path: &Path, text: &str) -> Result<(), CertsError> {
-    durable::create_secret(path, text).map_err(refused)
-}
-
-fn refused(
-    Refused {
-        what, path, source, ..
-    }: Refused,
-) -> CertsError {
-    CertsError::File { what, path, source }
+    durable::create_secret(path, text).map_err(failed("create", path))
 }

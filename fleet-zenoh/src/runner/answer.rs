@@ -1,10 +1,11 @@
 //! The answer to a question: a future that needs no runtime.
 
 use std::pin::Pin;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use std::task::{Context, Poll, Waker};
+use std::task::{Context, Poll};
 use std::thread;
 use std::time::{Duration, Instant};
+
+use futures_channel::oneshot::{self, Receiver, Sender};
 
 use crate::arrivals::this_thread;
 
@@ -12,7 +13,7 @@ use crate::arrivals::this_thread;
 /// it in any async runtime.
 #[derive(Debug)]
 #[must_use = "the question is asked, but nobody hears the answer"]
-pub struct Answer<R>(Arc<Slot<R>>);
+pub struct Answer<R>(Result<Receiver<R>, AskError>);
 
 /// The reason why there is no answer.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
@@ -29,66 +30,15 @@ pub enum AskError {
     Late,
 }
 
-#[derive(Debug)]
-struct Slot<R>(Mutex<State<R>>);
-
-#[derive(Debug)]
-struct State<R> {
-    result: Option<Result<R, AskError>>,
-    waker: Option<Waker>,
-}
-
-/// The duty to answer. Dropped without an answer, it says that the node has stopped.
-pub(crate) struct Promise<R>(Arc<Slot<R>>);
-
-pub(crate) fn pair<R>() -> (Promise<R>, Answer<R>) {
-    let slot = Arc::new(Slot::new(None));
-    (Promise(slot.clone()), Answer(slot))
-}
-
-impl<R> Slot<R> {
-    fn new(result: Option<Result<R, AskError>>) -> Self {
-        Slot(Mutex::new(State { result, waker: None }))
-    }
-
-    fn lock(&self) -> MutexGuard<'_, State<R>> {
-        // Nothing panics while it is held.
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
-    /// The first result counts.
-    fn set(&self, result: Result<R, AskError>) {
-        let mut state = self.lock();
-        state.result.get_or_insert(result);
-        let waker = state.waker.take();
-        drop(state);
-        if let Some(waker) = waker {
-            waker.wake();
-        }
-    }
-}
-
-impl<R> Promise<R> {
-    pub(crate) fn keep(self, answer: R) {
-        self.0.set(Ok(answer));
-    }
-
-    /// Whether somebody still has the [`Answer`].
-    #[cfg(feature = "site")]
-    pub(crate) fn is_awaited(&self) -> bool {
-        Arc::strong_count(&self.0) > 1
-    }
-}
-
-impl<R> Drop for Promise<R> {
-    fn drop(&mut self) {
-        self.0.set(Err(AskError::Stopped));
-    }
+/// Creates the channel for one answer. If the sender is dropped unused, the answer is [`AskError::Stopped`].
+pub(crate) fn pair<R>() -> (Sender<R>, Answer<R>) {
+    let (sender, receiver) = oneshot::channel();
+    (sender, Answer(Ok(receiver)))
 }
 
 impl<R> Answer<R> {
     pub(super) fn failed(error: AskError) -> Self {
-        Answer(Arc::new(Slot::new(Some(Err(error)))))
+        Answer(Err(error))
     }
 
     /// Blocks the thread until the answer is there, for `within` at most.
@@ -118,14 +68,10 @@ pub(crate) fn block_on<F: Future + Unpin>(mut future: F, within: Duration) -> Op
 impl<R> Future for Answer<R> {
     type Output = Result<R, AskError>;
 
-    fn poll(self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<Self::Output> {
-        let mut state = self.0.lock();
-        match state.result.take() {
-            Some(result) => Poll::Ready(result),
-            None => {
-                state.waker = Some(cx.waker().clone());
-                Poll::Pending
-            }
+    fn poll(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<Self::Output> {
+        match &mut self.0 {
+            Ok(receiver) => Pin::new(receiver).poll(cx).map_err(|_| AskError::Stopped),
+            Err(error) => Poll::Ready(Err(*error)),
         }
     }
 }

@@ -101,8 +101,8 @@ impl Handle {
         lane: Lane,
         question: impl FnOnce(&mut Turn<'_>) -> R + Send + 'static,
     ) -> Answer<R> {
-        let (promise, answer) = answer::pair();
-        let posted = self.put(lane, Box::new(move |turn| promise.keep(question(turn))));
+        let (sender, answer) = answer::pair();
+        let posted = self.put(lane, Box::new(move |turn| _ = sender.send(question(turn))));
         match posted {
             Ok(()) => answer,
             Err(PostError::Full) => Answer::failed(AskError::Full),

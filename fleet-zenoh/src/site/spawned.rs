@@ -51,10 +51,10 @@ impl Joiner {
             Ok(mut member) => {
                 let waker = member.waker();
                 member.body_mut().wake_with(waker);
-                started.keep(Ok(member.fleet()));
-                ended.keep(member.run(&flag));
+                let _ = started.send(Ok(member.fleet()));
+                let _ = ended.send(member.run(&flag));
             }
-            Err(error) => started.keep(Err(error)),
+            Err(error) => _ = started.send(Err(error)),
         };
         let thread = thread::Builder::new().name("fleet-robot".to_owned()).spawn(run);
         let fleet = match thread {

@@ -220,7 +220,11 @@ fn what_a_crash_has_left_is_removed_and_what_others_have_is_not() {
     let folder = Folder::new();
     drop(folder.spool());
     let inside = |name: &str| folder.path("spool").join(name);
-    let unfinished = inside("0000000000000007-a.gz.new");
+    std::mem::forget(fleet_files::durable::draft(&inside("0000000000000007-a.gz")).unwrap());
+    let mut files = fs::read_dir(inside("")).unwrap().map(|file| file.unwrap().path());
+    let unfinished = files
+        .find(|file| file.to_string_lossy().contains("7-a.gz"))
+        .unwrap();
     let others = ["notes.txt", "notes.new", "7-a.gz", "0000000000000007-a.gz.old"].map(inside);
     fs::write(&unfinished, "half of").unwrap();
     for file in &others {

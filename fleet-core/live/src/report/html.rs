@@ -1,7 +1,5 @@
 //! From the data to the page.
 
-use std::ffi::OsString;
-use std::fs::File;
 use std::io::{self, BufWriter, Write};
 use std::path::Path;
 
@@ -83,26 +81,14 @@ pub(crate) fn write_of_site(
     resources: Option<serde_json::Value>,
     site: Option<serde_json::Value>,
 ) -> io::Result<()> {
-    let Some(name) = path.file_name() else {
-        return Err(io::Error::new(
-            io::ErrorKind::InvalidInput,
-            "the path names no file",
-        ));
-    };
-    let mut hidden = OsString::from(".");
-    hidden.push(name);
-    hidden.push(format!(".{}.part", std::process::id()));
-    let part = path.with_file_name(hidden);
     let content = Content {
         report,
         resources,
         site,
     };
-    Ok(durable::write_and_rename(File::options(), &part, path, |file| {
-        let mut out = BufWriter::new(file);
-        emit(&mut out, &content)?;
-        out.flush()
-    })?)
+    let mut out = BufWriter::new(durable::draft(path)?);
+    emit(&mut out, &content)?;
+    out.into_inner()?.commit()
 }
 
 /// Fills the template. Every place is filled once, from left to right, so that nothing in the data is taken for a place.

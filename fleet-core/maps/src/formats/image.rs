@@ -1,10 +1,11 @@
 //! The pictures of occupancy maps: PGM, PPM and PNG.
 
+use std::io::{Cursor, Read};
+
 use fleet_core::limits;
-use zune_png::PngDecoder;
-use zune_png::error::PngDecodeErrors;
-use zune_png::zune_core::bytestream::ZCursor;
-use zune_png::zune_core::options::DecoderOptions;
+use image::codecs::png::PngDecoder;
+use image::codecs::pnm::{PnmDecoder, SampleEncoding};
+use image::{ImageDecoder, ImageError, Limits};
 
 const PNG: &[u8] = b"\x89PNG";
 const SHRINK: &str = "crop it, or scale it down and raise `resolution` by the same factor";
@@ -46,6 +47,28 @@ impl Image {
         Err(format!("is {found}: save it as PGM or PNG"))
     }
 
+    /// Reads the pixels. `narrow` turns a sample of 16 bits into one of 8, and `damaged` puts an error into words.
+    fn read(
+        decoder: impl ImageDecoder,
+        narrow: fn(u16) -> u8,
+        damaged: fn(ImageError) -> String,
+    ) -> Result<Self, String> {
+        let (count, (width, height)) = (pixels(&decoder)?, decoder.dimensions());
+        let channels = usize::from(decoder.color_type().channel_count());
+        let mut samples = vec![0; decoder.total_bytes() as usize];
+        decoder.read_image(&mut samples).map_err(damaged)?;
+        if samples.len() > count * channels {
+            let wide = samples.as_chunks().0.iter();
+            samples = wide.map(|bytes| narrow(u16::from_ne_bytes(*bytes))).collect();
+        }
+        Ok(Image {
+            width: width as usize,
+            height: height as usize,
+            channels,
+            samples,
+        })
+    }
+
     /// The brightness of each pixel and whether it is opaque, row by row from the bottom.
     pub(super) fn pixels(&self) -> impl Iterator<Item = (u8, bool)> {
         let rows = self.samples.chunks_exact(self.width * self.channels).rev();
@@ -61,9 +84,11 @@ impl Image {
     }
 }
 
-fn pixels(width: usize, height: usize) -> Result<usize, String> {
-    let count = width
-        .checked_mul(height)
+/// Counts the pixels by the header, so that too large a picture is refused before it takes any memory.
+fn pixels(decoder: &impl ImageDecoder) -> Result<usize, String> {
+    let (width, height) = decoder.dimensions();
+    let count = (width as usize)
+        .checked_mul(height as usize)
         .filter(|count| (1..=limits::GRID_CELLS).contains(count));
     count.ok_or_else(|| {
         let advice = if width.min(height) == 0 {
@@ -78,100 +103,36 @@ fn pixels(width: usize, height: usize) -> Result<usize, String> {
     })
 }
 
-/// The decoder's own words are a dump of its state.
-fn damaged(error: PngDecodeErrors) -> String {
-    let why = match error {
-        PngDecodeErrors::BadCrc(..) => "a checksum is wrong",
-        PngDecodeErrors::IoErrors(_) => "it ends too early",
-        PngDecodeErrors::ZlibDecodeErrors(_) => "its pixels cannot be unpacked",
-        _ => "it does not follow the format",
-    };
-    format!("is a damaged PNG picture: {why}. Copy or save it again")
-}
-
 fn png(bytes: &[u8]) -> Result<Image, String> {
-    let options = DecoderOptions::default()
-        .png_set_strip_to_8bit(true)
-        .png_set_decode_animated(false);
-    let options = options
-        .set_max_width(limits::GRID_CELLS)
-        .set_max_height(limits::GRID_CELLS);
-    let mut decoder = PngDecoder::new_with_options(ZCursor::new(bytes), options);
-    decoder.decode_headers().map_err(damaged)?;
-    let (width, height) = decoder.dimensions().unwrap_or_default();
-    let count = pixels(width, height)?;
-    let samples = decoder.decode_raw().map_err(damaged)?;
-    let channels = decoder.colorspace().map_or(1, |space| space.num_components());
-    if samples.len() != count * channels {
-        return Err("is a PNG picture of an unusual kind: save it with 8 bits of grey".to_owned());
-    }
-    Ok(Image {
-        width,
-        height,
-        channels,
-        samples,
-    })
+    // The decoder's own words are a dump of its state.
+    let damaged = |error| {
+        let why = match error {
+            ImageError::Limits(_) => return format!("has too many pixels: {SHRINK}"),
+            ImageError::IoError(_) => "it ends too early",
+            _ => "a checksum is wrong, or it does not follow the format",
+        };
+        format!("is a damaged PNG picture: {why}. Copy or save it again")
+    };
+    let decoder = PngDecoder::with_limits(Cursor::new(bytes), Limits::default()).map_err(damaged)?;
+    Image::read(decoder, |sample| (sample >> 8) as u8, damaged)
 }
 
 fn netpbm(bytes: &[u8]) -> Result<Image, String> {
-    let mut rest = &bytes[2..];
-    let mut head = |what| number(&mut rest).ok_or_else(|| format!("has no {what} in its header"));
-    let (width, height, white) = (head("width")?, head("height")?, head("value of white")?);
-    if !(1..=0xffff).contains(&white) {
-        return Err(format!(
-            "has {white} as the value of white, which must be from 1 to 65535"
-        ));
+    let damaged = |error| format!("is a damaged PGM picture: {error}. Copy or save it again");
+    let mut raster = bytes;
+    let decoder = PnmDecoder::new(&mut raster).map_err(damaged)?;
+    let (count, (width, height)) = (pixels(&decoder)?, decoder.dimensions());
+    let is_binary = decoder.subtype().sample_encoding() == SampleEncoding::Binary;
+    let size = usize::from(decoder.color_type().bytes_per_pixel());
+    let header = &bytes[..bytes.len() - raster.len()];
+    if is_binary && raster.len() < count * size {
+        let found = raster.len() / size;
+        return Err(format!("ends after {found} of its {width} x {height} pixels"));
     }
-    let channels = if matches!(bytes[1], b'3' | b'6') { 3 } else { 1 };
-    let count = pixels(width, height)? * channels;
-    let scale = |value: usize| ((value.min(white) * 255 + white / 2) / white) as u8;
-    let samples: Vec<u8> = if matches!(bytes[1], b'2' | b'3') {
-        std::iter::from_fn(|| number(&mut rest))
-            .take(count)
-            .map(scale)
-            .collect()
-    } else {
-        let size = if white > 0xff { 2 } else { 1 };
-        let line_end = if rest.starts_with(b"\r\n") && rest.len() >= count * size + 2 {
-            2
-        } else {
-            1
-        };
-        let values = rest
-            .get(line_end..)
-            .unwrap_or_default()
-            .chunks_exact(size)
-            .take(count);
-        values
-            .map(|bytes| {
-                scale(
-                    bytes
-                        .iter()
-                        .fold(0, |value, byte| value << 8 | usize::from(*byte)),
-                )
-            })
-            .collect()
-    };
-    if samples.len() < count {
-        return Err(format!(
-            "ends after {} of its {width} x {height} pixels",
-            samples.len() / channels
-        ));
+    // Programs on Windows end the header with CR LF. The decoder would take the LF for a pixel, and shift the whole map.
+    if header.ends_with(b"\r") && raster.starts_with(b"\n") && raster.len() > count * size {
+        raster = &raster[1..];
     }
-    Ok(Image {
-        width,
-        height,
-        channels,
-        samples,
-    })
-}
-
-/// Takes the next number from `rest`, after spaces and comments.
-fn number(rest: &mut &[u8]) -> Option<usize> {
-    *rest = rest.trim_ascii_start();
-    while rest.starts_with(b"#") {
-        *rest = rest[rest.iter().position(|byte| matches!(byte, b'\r' | b'\n'))?..].trim_ascii_start();
-    }
-    let digits = rest.split_off(..rest.iter().take_while(|byte| byte.is_ascii_digit()).count())?;
-    str::from_utf8(digits).ok()?.parse().ok()
+    let decoder = PnmDecoder::new(header.chain(raster)).map_err(damaged)?;
+    Image::read(decoder, |sample| ((u32::from(sample) + 128) / 257) as u8, damaged)
 }

@@ -73,6 +73,18 @@ fn all_kinds_of_pictures_give_the_same_cells() {
 }
 
 #[test]
+fn a_pgm_header_may_end_with_cr_lf() {
+    let yaml = text("hall.yaml");
+    let hash = |picture: &[u8]| {
+        read(&[("map", yaml.as_bytes()), ("hall.pgm", picture)])
+            .unwrap()
+            .hash()
+    };
+    let clean = hash(b"P5\n3 1\n255\n\xfe\xfe\x00");
+    assert_eq!(hash(b"P5\r\n3 1\r\n255\r\n\xfe\xfe\x00"), clean);
+}
+
+#[test]
 fn modes_thresholds_and_masks_decide_what_is_free() {
     let picture = b"P5 5 1 255\n\x00\x14\x64\xcd\xfe";
     let cells = |site: &str, old: &str, new: &str| -> String {

@@ -1,8 +1,5 @@
 //! Large levels of cells, and what must not change for their sake. `benches/large_map.py` measures their memory.
 
-use std::fs::{self, File};
-use std::path::Path;
-
 use fleet_core::Point;
 use fleet_maps::SiteMap;
 use rand::rngs::Xoshiro256PlusPlus;
@@ -115,10 +112,9 @@ fn too_large_a_picture_is_refused_by_its_header_or_its_length() {
             "{refusal}"
         );
     }
-    let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join("too-large.pgm");
-    File::create(&path).unwrap().set_len(300 << 20).unwrap();
-    let refusal = SiteMap::open(&path).unwrap_err().message;
-    fs::remove_file(path).unwrap();
+    let file = tempfile::NamedTempFile::with_suffix(".pgm").unwrap();
+    file.as_file().set_len(300 << 20).unwrap();
+    let refusal = SiteMap::open(file.path()).unwrap_err().message;
     assert!(
         refusal.contains("256 MiB that can be read: crop the map"),
         "{refusal}"

@@ -49,13 +49,13 @@ struct KeyUse {
 pub(super) fn run(command: &Keys, common: &Common, json: bool) -> Result<(), Failure> {
     let key = || fleet_encryption::Keys::generate().map_err(|error| Failure::Refused(error.to_string()));
     let (file, written) = match command {
-        Keys::New { file } => (file, create(file, &format!("{}\n", key()?))),
+        Keys::New { file } => (file, durable::create_secret(file, &format!("{}\n", key()?))),
         Keys::Rotate { file } => {
             let (keys, old) = keys::read_file(file)?;
             if keys.current_id().is_none() {
                 return Err(failure(file, "remove the word `plain` first"));
             }
-            (file, replace(file, &format!("{}\n{old}", key()?)))
+            (file, durable::replace_secret(file, &format!("{}\n{old}", key()?)))
         }
         Keys::List => return list(&Settings::read(common)?, json),
     };
@@ -77,30 +77,6 @@ pub(super) fn run(command: &Keys, common: &Common, json: bool) -> Result<(), Fai
 
 fn failure(path: &Path, why: impl std::fmt::Display) -> Failure {
     Failure::Input(format!("{}: {why}", path.display()))
-}
-
-fn create(path: &Path, text: &str) -> io::Result<()> {
-    durable::create_secret(path, text)?;
-    durable::sync_beside(path)
-}
-
-/// Replaces the file in one step, so that no crash loses the old keys.
-fn replace(path: &Path, text: &str) -> io::Result<()> {
-    let path = path.canonicalize()?;
-    let (old, new) = (
-        fs::metadata(&path)?,
-        path.with_extension(format!("{}.new", std::process::id())),
-    );
-    create(&new, text)?;
-    // Root may rotate the file of a service's user.
-    #[cfg(unix)]
-    {
-        use std::os::unix::fs::{MetadataExt, chown};
-        chown(&new, Some(old.uid()), Some(old.gid())).inspect_err(|_| _ = fs::remove_file(&new))?;
-    }
-    fs::set_permissions(&new, old.permissions())?;
-    fs::rename(&new, &path)?;
-    durable::sync_beside(&path)
 }
 
 fn list(settings: &Settings, json: bool) -> Result<(), Failure> {

@@ -135,6 +135,7 @@ impl Archive {
             path,
             bytes: content.len() as u64,
         };
+        self.remove_drafts();
         // The index comes first: a file of events counts as soon as it is there.
         let written = self
             .make_folder()
@@ -142,7 +143,7 @@ impl Archive {
         let written = written.and_then(|()| self.write(&part.path, &content));
         if let Err(error) = written {
             // Each further try would leave more files on a disk that is full already.
-            for file in [&part.path, &part.index(), &self.unfinished()] {
+            for file in [&part.path, &part.index()] {
                 let _ = fs::remove_file(file);
             }
             return Err(failed(&self.folder, error));
@@ -238,18 +239,24 @@ impl Archive {
         Ok(())
     }
 
-    fn unfinished(&self) -> PathBuf {
-        self.folder.join(format!("{}.new", self.scope.name()))
+    /// Removes what a crash has left of this feed's files. No limit counts it, and it would keep an old key in use.
+    fn remove_drafts(&self) {
+        for entry in fs::read_dir(&self.folder).into_iter().flatten().flatten() {
+            let name = entry.file_name();
+            let target = name.to_str().and_then(durable::target_of_draft);
+            if target.is_some_and(|target| target.starts_with(self.scope.name())) {
+                let _ = fs::remove_file(entry.path());
+            }
+        }
     }
 
     fn write(&self, path: &Path, content: &[u8]) -> io::Result<()> {
         let mut encryptor = Encryptor::new(&self.keys, Kind::Log).map_err(io::Error::other)?;
-        durable::write_and_rename(File::options(), &self.unfinished(), path, |file| {
-            content
-                .chunks(RECORD)
-                .try_for_each(|record| file.write_all(&encryptor.encrypt(record)))
-        })?;
-        durable::sync_beside(path)
+        let mut file = durable::draft(path)?;
+        for record in content.chunks(RECORD) {
+            file.write_all(&encryptor.encrypt(record))?;
+        }
+        file.commit()
     }
 }
 
@@ -266,19 +273,20 @@ fn failed(path: &Path, why: impl std::fmt::Display) -> String {
 
 #[cfg(test)]
 pub(super) mod tests {
+    use tempfile::TempDir;
+
     use super::super::cursor::Cursor;
     use super::super::stored::tests::{DAY, event};
     use super::*;
 
     /// An archive whose folder is deleted with it.
-    pub(in crate::feed) struct Trial(pub(in crate::feed) Archive);
+    pub(in crate::feed) struct Trial(pub(in crate::feed) Archive, TempDir);
 
     impl Trial {
-        pub(in crate::feed) fn new(name: &str, most: u64) -> Self {
-            let folder = std::env::temp_dir().join(format!("fleet-archive-{name}-{}", std::process::id()));
-            let _ = fs::remove_dir_all(&folder);
-            let archive = Archive::new(folder, Scope::History, Keys::default());
-            Trial(Archive { most, ..archive })
+        pub(in crate::feed) fn new(most: u64) -> Self {
+            let folder = TempDir::new().unwrap();
+            let archive = Archive::new(folder.path().join("archive"), Scope::History, Keys::default());
+            Trial(Archive { most, ..archive }, folder)
         }
 
         pub(in crate::feed) fn add(&self, events: &[Stored]) {
@@ -294,15 +302,9 @@ pub(super) mod tests {
         }
     }
 
-    impl Drop for Trial {
-        fn drop(&mut self) {
-            let _ = fs::remove_dir_all(&self.0.folder);
-        }
-    }
-
     #[test]
     fn files_go_after_thirty_days_or_when_they_are_too_many_bytes() {
-        let (mut trial, day) = (Trial::new("ages", u64::MAX), DAY.as_secs_f64());
+        let (mut trial, day) = (Trial::new(u64::MAX), DAY.as_secs_f64());
         let days = |archive: &Archive| Vec::from_iter(archive.parts().iter().map(|part| part.since / day));
         for at in [0.0, 1.0, 2.0, 31.0] {
             trial.add(&[event("a", "done", at * day)]);
@@ -318,6 +320,16 @@ pub(super) mod tests {
     }
 
     #[test]
+    fn the_next_segment_removes_what_a_crash_has_left() {
+        let trial = Trial::new(u64::MAX);
+        let folder = trial.1.path().join("archive");
+        fs::create_dir(&folder).unwrap();
+        std::mem::forget(durable::draft(&folder.join("history-0-1-1.events")).unwrap());
+        trial.add(&[event("a", "done", 1.0)]);
+        assert_eq!(fs::read_dir(folder).unwrap().count(), 2);
+    }
+
+    #[test]
     fn formats_1_and_2_are_read_and_a_damaged_file_is_named() {
         let event = r#"{"id":"ab","what":"done","at":1.5,"task":"t","robot":null}"#;
         for (name, text) in [
@@ -327,7 +339,7 @@ pub(super) mod tests {
                 format!("{{\"format\":2}}\n[7,9,{event},[[8,3]]]\n[8,3,{event},null]\n"),
             ),
         ] {
-            let Trial(archive) = &Trial::new("format", u64::MAX);
+            let Trial(archive, _) = &Trial::new(u64::MAX);
             fs::create_dir_all(&archive.folder).unwrap();
             let (path, mut tasks) = (archive.folder.join(name), Vec::new());
             fs::write(&path, &text).unwrap();

@@ -98,7 +98,7 @@ mod tests {
 
     #[test]
     fn a_story_is_whole_and_in_order_across_files_and_has_no_event_twice() {
-        let trial = Trial::new("search", u64::MAX);
+        let trial = Trial::new(u64::MAX);
         let old = [
             event("a", "submitted", 1.0),
             event("ab", "submitted", 2.0),

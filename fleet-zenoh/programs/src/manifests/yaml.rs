@@ -1,68 +1,29 @@
 //! Writes JSON values as YAML. Each text is quoted unless all versions of YAML read it as text.
 
-use serde_json::Value;
+use serde_json::{Map, Value};
 
 /// One document for each value. Keys without content are left out.
 pub(super) fn documents(values: &[Value]) -> String {
-    let documents: Vec<String> = values
-        .iter()
-        .map(|value| lines(value).join("\n") + "\n")
-        .collect();
-    documents.join("---\n")
+    let values = Vec::from_iter(values.iter().filter_map(content));
+    let options = serde_saphyr::ser_options! { compact_list_indent: false, prefer_block_scalars: false };
+    serde_saphyr::to_string_multiple_with_options(&values, options).expect("YAML can hold any JSON value")
 }
 
-fn lines(value: &Value) -> Vec<String> {
+/// Returns `value` without nulls and empty lists. An object that was empty from the start stays, as in `emptyDir: {}`.
+fn content(value: &Value) -> Option<Value> {
     match value {
-        Value::Null => Vec::new(),
-        Value::String(text) => vec![scalar(text)],
-        Value::Array(items) => items
-            .iter()
-            .flat_map(|item| indented("- ", lines(item)))
-            .collect(),
-        Value::Object(fields) if fields.is_empty() => vec!["{}".to_owned()],
-        Value::Object(fields) => fields
-            .iter()
-            .flat_map(|(key, value)| field(&scalar(key), value))
-            .collect(),
-        other => vec![other.to_string()],
+        Value::Null => None,
+        Value::Array(items) => {
+            let items = Vec::from_iter(items.iter().filter_map(content));
+            (!items.is_empty()).then(|| items.into())
+        }
+        Value::Object(fields) if !fields.is_empty() => {
+            let field = |(key, value): (&String, &Value)| Some((key.clone(), content(value)?));
+            let fields = Map::from_iter(fields.iter().filter_map(field));
+            (!fields.is_empty()).then(|| fields.into())
+        }
+        other => Some(other.clone()),
     }
-}
-
-fn field(key: &str, value: &Value) -> Vec<String> {
-    let is_block = value.is_array() || value.as_object().is_some_and(|fields| !fields.is_empty());
-    match lines(value) {
-        lines if lines.is_empty() => lines,
-        lines if is_block => [format!("{key}:")]
-            .into_iter()
-            .chain(indented("  ", lines))
-            .collect(),
-        lines => vec![format!("{key}: {}", lines[0])],
-    }
-}
-
-fn indented(first: &str, lines: Vec<String>) -> impl Iterator<Item = String> {
-    let prefixes = [first].into_iter().chain(std::iter::repeat("  "));
-    prefixes
-        .zip(lines)
-        .map(|(prefix, line)| format!("{prefix}{line}"))
-}
-
-fn scalar(text: &str) -> String {
-    const SPECIAL: [&str; 9] = ["y", "n", "yes", "no", "on", "off", "true", "false", "null"];
-    let is_plain = text.starts_with(|c: char| c.is_ascii_alphabetic() || c == '/')
-        && text
-            .chars()
-            .all(|c| c.is_ascii_alphanumeric() || "-_./".contains(c))
-        && !SPECIAL.iter().any(|word| word.eq_ignore_ascii_case(text));
-    if is_plain {
-        return text.to_owned();
-    }
-    let escaped = text.chars().map(|c| match c {
-        '"' | '\\' => format!("\\{c}"),
-        ' '..='~' => c.to_string(),
-        _ => format!("\\U{:08x}", u32::from(c)),
-    });
-    format!("\"{}\"", escaped.collect::<String>())
 }
 
 /// Kubernetes and Compose both put variables into commands and environments, unless the `$` is doubled.

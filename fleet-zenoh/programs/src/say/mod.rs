@@ -166,7 +166,7 @@ impl FormatTime for Clock {
 /// written, or after a second.
 pub fn milestone(line: fmt::Arguments<'_>) {
     match chosen().format.unwrap_or_default() {
-        Format::Text => pen::write(format!("{line}\n").into_bytes()),
+        Format::Text => pen::write(&format!("{line}\n")),
         Format::Json => tracing::info!("{line}"),
     }
     flush();
@@ -175,7 +175,7 @@ pub fn milestone(line: fmt::Arguments<'_>) {
 /// Says why the program ends, and waits a moment until all is written.
 pub(crate) fn last_words(error: &str) {
     match chosen().format.unwrap_or_default() {
-        Format::Text => pen::write(format!("error: {error}\n").into_bytes()),
+        Format::Text => pen::write(&format!("error: {error}\n")),
         Format::Json => {
             begin(); // it may not have come this far
             tracing::error!("{error}");

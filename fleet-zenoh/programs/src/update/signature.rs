@@ -40,7 +40,7 @@ pub(crate) fn generate(path: &Path) -> Result<String, String> {
     let key = Ed25519KeyPair::generate_pkcs8(&SystemRandom::new())
         .map_err(|_| "the system gives no random numbers")?;
     let text = pem::encode(&pem::Pem::new("PRIVATE KEY", key.as_ref()));
-    durable::create_secret(path, &text).map_err(|refused| at(path)(refused.source))?;
+    durable::create_secret(path, &text).map_err(at(path))?;
     public_key(path)
 }
 

@@ -3,8 +3,10 @@
 use std::collections::VecDeque;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
+use futures_channel::oneshot::Sender;
+
 use super::request::Request;
-use crate::runner::answer::{self, Promise};
+use crate::runner::answer;
 use crate::site::error;
 
 /// Items that wait to be received.
@@ -15,7 +17,7 @@ pub(super) struct Inbox<T>(Mutex<State<T>>);
 struct State<T> {
     items: VecDeque<T>,
     /// Each is told when the next item comes.
-    waiting: Vec<Promise<()>>,
+    waiting: Vec<Sender<()>>,
     is_closed: bool,
 }
 
@@ -33,8 +35,8 @@ impl<T: Send + 'static> Inbox<T> {
         // An item leaves the inbox only when the request returns it, so none is lost to a request that is dropped.
         Request::new(async move {
             loop {
-                let (promise, arrival) = answer::pair();
-                if let Some(item) = inbox.take_or_tell(promise) {
+                let (sender, arrival) = answer::pair();
+                if let Some(item) = inbox.take_or_tell(sender) {
                     return Ok(item);
                 }
                 arrival.await.map_err(error::unanswered)?;
@@ -52,7 +54,7 @@ impl<T: Send + 'static> Inbox<T> {
         state.items.push_back(item);
         let waiting = std::mem::take(&mut state.waiting);
         drop(state);
-        waiting.into_iter().for_each(|promise| promise.keep(()));
+        waiting.into_iter().for_each(|sender| _ = sender.send(()));
     }
 
     /// Tells those who wait, now or once the inbox is empty, that the node has stopped.
@@ -64,12 +66,12 @@ impl<T: Send + 'static> Inbox<T> {
         drop(waiting);
     }
 
-    fn take_or_tell(&self, promise: Promise<()>) -> Option<T> {
+    fn take_or_tell(&self, sender: Sender<()>) -> Option<T> {
         let mut state = self.lock();
         let item = state.items.pop_front();
         if item.is_none() && !state.is_closed {
-            state.waiting.retain(Promise::is_awaited);
-            state.waiting.push(promise);
+            state.waiting.retain(|it| !it.is_canceled());
+            state.waiting.push(sender);
         }
         item
     }

@@ -40,21 +40,21 @@ impl Repeater {
         if_dropped: IfDropped,
         mut call: impl FnMut(&mut Turn<'_>) -> Option<Result<T, Error>> + Send + 'static,
     ) -> Request<T> {
-        let (promise, answer) = answer::pair();
-        let mut promise = Some(promise);
+        let (sender, answer) = answer::pair();
+        let mut sender = Some(sender);
         // A call that is dropped tells its caller that the node has stopped.
         let _ = self.0.send(Box::new(move |turn| {
-            let Some(open) = promise
+            let Some(open) = sender
                 .take()
-                .filter(|it| it.is_awaited() || if_dropped == IfDropped::GoesOn)
+                .filter(|it| !it.is_canceled() || if_dropped == IfDropped::GoesOn)
             else {
                 return false;
             };
             match call(turn) {
-                Some(result) => open.keep(result),
-                None => promise = Some(open),
+                Some(result) => _ = open.send(result),
+                None => sender = Some(open),
             }
-            promise.is_some()
+            sender.is_some()
         }));
         Request::new(async { answer.await.map_err(error::unanswered)? })
     }

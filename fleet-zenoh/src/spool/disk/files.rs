@@ -8,9 +8,8 @@ use fleet_files::durable;
 
 /// Makes a file that nobody but its owner can read. After a crash it is there, or is not.
 pub(super) fn create(path: &Path, bytes: &[u8]) -> io::Result<()> {
-    let made = durable::replace_with(durable::owner_only(), path, bytes);
     // What is not known to be durable is not there: it will be put again.
-    Ok(made.inspect_err(|_| _ = fs::remove_file(path))?)
+    durable::replace_private(path, bytes).inspect_err(|_| _ = fs::remove_file(path))
 }
 
 /// All of a file that is not longer than `longest`.

@@ -3,7 +3,7 @@
 use std::fs::{self, DirEntry};
 use std::io;
 
-use fleet_files::durable::NEW;
+use fleet_files::durable::target_of_draft;
 
 use super::Spool;
 use super::item::Item;
@@ -35,7 +35,7 @@ impl Spool {
             if self.marked.as_ref().is_none_or(|marked| *marked < item) {
                 self.marked = Some(item);
             }
-        } else if let Some(unfinished) = file.strip_suffix(NEW)
+        } else if let Some(unfinished) = target_of_draft(file)
             && (Item::of_file(unfinished).is_some() || Item::of_mark(unfinished).is_some())
         {
             fs::remove_file(entry.path())?;

@@ -21,8 +21,8 @@ struct Feed {
 }
 
 impl Feed {
-    fn new(name: &str, origin: Origin, most: usize, archived: u64) -> Self {
-        let trial = Trial::new(&format!("{name}-{origin}"), archived);
+    fn new(origin: Origin, most: usize, archived: u64) -> Self {
+        let trial = Trial::new(archived);
         let log = Log::open(trial.0.clone(), most, DAY).unwrap();
         log.take(Line::Trimmed(origin, 0)).unwrap();
         Feed { log, origin, trial }
@@ -61,9 +61,9 @@ fn step(task: usize, step: usize) -> Stored {
 }
 
 /// Three orchestrators each see some of the work, and restart. A reader asks any of them. Returns how the reader ended.
-fn storm(name: &str, seed: u64, most: usize, archived: u64) -> Result<(), Lost> {
+fn storm(seed: u64, most: usize, archived: u64) -> Result<(), Lost> {
     let mut rng = SmallRng::seed_from_u64(seed);
-    let mut feeds = [0, 1, 2].map(|origin| Feed::new(name, origin, most, archived));
+    let mut feeds = [0, 1, 2].map(|origin| Feed::new(origin, most, archived));
     (1..3).for_each(|from| feeds[0].pull(&feeds[from], 0));
     let (mut cursor, mut done, mut read) = (feeds[0].log.start(), [0; TASKS], [0; TASKS]);
     let mut read_at = |log: &Log, limit| {
@@ -114,23 +114,23 @@ fn storm(name: &str, seed: u64, most: usize, archived: u64) -> Result<(), Lost> 
 
 #[test]
 fn a_reader_that_changes_orchestrators_misses_nothing_and_keeps_the_order() {
-    (0..300).for_each(|seed| assert_eq!(storm("whole", seed, usize::MAX, u64::MAX), Ok(()), "seed {seed}"));
+    (0..300).for_each(|seed| assert_eq!(storm(seed, usize::MAX, u64::MAX), Ok(()), "seed {seed}"));
 }
 
 #[test]
 fn a_cursor_lasts_as_long_as_the_archive() {
-    (0..30).for_each(|seed| assert_eq!(storm("archived", seed, SHORT, u64::MAX), Ok(()), "seed {seed}"));
+    (0..30).for_each(|seed| assert_eq!(storm(seed, SHORT, u64::MAX), Ok(()), "seed {seed}"));
 }
 
 #[test]
 fn a_reader_of_short_logs_misses_nothing_or_is_told() {
-    let ends = Vec::from_iter((0..40).map(|seed| storm("short", seed, 2_000, seed * 100)));
+    let ends = Vec::from_iter((0..40).map(|seed| storm(seed, 2_000, seed * 100)));
     assert!(ends.contains(&Ok(())) && ends.contains(&Err(Lost::TooOld)));
 }
 
 #[test]
 fn twins_are_read_once_and_an_id_that_is_used_again_later_is_new() {
-    let feeds = [0, 1, 7].map(|origin| Feed::new("twins", origin, SHORT, u64::MAX));
+    let feeds = [0, 1, 7].map(|origin| Feed::new(origin, SHORT, u64::MAX));
     feeds[..2].iter().for_each(|feed| feed.note(step(0, 0)));
     feeds[0].pull(&feeds[1], 10);
     let mut cursor = feeds[0].log.start();
@@ -150,7 +150,7 @@ fn twins_are_read_once_and_an_id_that_is_used_again_later_is_new() {
 
 #[test]
 fn an_event_keeps_its_first_time_when_an_orchestrator_has_seen_it_days_later() {
-    let feeds = [0, 1].map(|origin| Feed::new("late", origin, SHORT, u64::MAX));
+    let feeds = [0, 1].map(|origin| Feed::new(origin, SHORT, u64::MAX));
     let mut late = step(0, 0);
     (late.event.at, late.since) = (1e6 + 3.0 * DAY.as_secs_f64(), Some(1e6 - 60.0));
     feeds[0].note(step(0, 0));
@@ -172,7 +172,7 @@ fn an_event_keeps_its_first_time_when_an_orchestrator_has_seen_it_days_later() {
 
 #[test]
 fn a_file_that_was_not_shortened_repeats_nothing() {
-    let mut feed = Feed::new("unshortened", 0, SHORT, u64::MAX);
+    let mut feed = Feed::new(0, SHORT, u64::MAX);
     let file = Vec::from_iter((0..50).map(|task| Line::Entry(0, task as u64 + 1, Arc::new(step(task, 0)))));
     for _ in 0..2 {
         feed.restart(file.clone());
@@ -183,7 +183,7 @@ fn a_file_that_was_not_shortened_repeats_nothing() {
 
 #[test]
 fn a_damaged_segment_is_named_and_a_deleted_one_is_a_gap() {
-    let feed = Feed::new("damaged", 0, SHORT, u64::MAX);
+    let feed = Feed::new(0, SHORT, u64::MAX);
     (0..50).for_each(|task| feed.note(step(task, 0)));
     let (start, file) = (feed.log.start(), feed.trial.file(1));
     let text = fs::read_to_string(&file).unwrap();

@@ -82,8 +82,6 @@ fn the_data_folder_keeps_a_revocation_if_access_json_cannot_be_replaced() {
         Path::new(&own).join("access.json"),
         fleet.folder.join("authority"),
     );
-    // Unlike a read-only folder, this stops root too.
-    fs::create_dir(Path::new(&own).join("access.json.new")).unwrap();
     let certs = |fleet: &Fleet, more: &[&str]| {
         let output = fleet.ctl(&[&["certs", "--authority", authority.to_str().unwrap()], more].concat());
         assert!(output.status.success(), "{output:?}");
@@ -101,6 +99,14 @@ fn the_data_folder_keeps_a_revocation_if_access_json_cannot_be_replaced() {
     restart(&mut fleet);
     assert!(is_admitted(&fleet));
 
+    // A folder takes the place of the file. Unlike a lack of permission, this stops root too.
+    let old = fs::read(&list).unwrap();
+    fs::remove_file(&list).unwrap();
+    fs::create_dir(&list).unwrap();
+    fs::File::open(&list)
+        .unwrap()
+        .set_modified(SystemTime::UNIX_EPOCH)
+        .unwrap();
     certs(&fleet, &["revoke", "observer", "carol"]);
     certs(&fleet, &["publish"]);
     until("the list is kept", || {
@@ -108,7 +114,8 @@ fn the_data_folder_keeps_a_revocation_if_access_json_cannot_be_replaced() {
         files.find(|file| file.file_name().to_string_lossy().ends_with(".access.json"))
     });
     // Kubernetes writes the same file anew for each pod.
-    fs::write(&list, fs::read(&list).unwrap()).unwrap();
+    fs::remove_dir(&list).unwrap();
+    fs::write(&list, old).unwrap();
     restart(&mut fleet);
     assert!(!is_admitted(&fleet));
 }

@@ -117,7 +117,9 @@ fn texts_of_the_user_stay_texts() {
     let folder = copied("manifests-texts", "robot-cloud");
     let texts = [
         "no",
+        "on",
         "012",
+        "12:30",
         "1e3",
         "",
         "a: b\n- \"c\" #\\",
