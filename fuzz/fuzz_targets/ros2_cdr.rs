@@ -6,9 +6,9 @@ use ros2::message::{BatteryState, DiagnosticArray, GoalStatusArray, Message, Pos
 
 /// The files themselves: the crate that has them would bring Zenoh, which takes minutes to build.
 #[path = "../../fleet-zenoh/src/ros2"]
+#[allow(dead_code, reason = "names that only the adapter needs")]
 mod ros2 {
     pub mod cdr;
-    #[allow(dead_code, reason = "names that only the adapter needs")]
     pub mod message;
 }
 

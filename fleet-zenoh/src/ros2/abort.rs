@@ -1,6 +1,6 @@
 //! Why Nav2 has aborted a goal. The codes are those of the actions in `nav2_msgs`, from Iron on.
 
-use super::cdr;
+use super::cdr::{self, Text};
 use super::message::GoalState;
 
 /// The kind of failure that has ended a drive. [`Navigator::cause`](super::Navigator::cause) returns it.
@@ -52,8 +52,8 @@ fn code(reply: &[u8]) -> u16 {
 
 /// Why a drive ended, for people. Humble sends no code and no text, and Iron no text.
 pub(super) fn reason(reply: &[u8]) -> String {
-    match (cdr::decode_start::<(GoalState, u16, String)>(reply), code(reply)) {
-        (Ok((_, _, text)), _) if !text.is_empty() => text,
+    match (cdr::decode_start::<(GoalState, u16, Text)>(reply), code(reply)) {
+        (Ok((_, _, Text(text))), _) if !text.is_empty() => text,
         (_, 0) => String::new(),
         (_, code) => format!("error code {code}"),
     }

@@ -5,7 +5,9 @@
 
 use std::time::{Duration, Instant};
 
-use super::cdr::{self, Cdr};
+use serde::Serialize;
+
+use super::cdr;
 use super::message::action::{CancelGoal, GetResult, GoalAnswer};
 use super::message::{GoalInfo, GoalState, Time, Uuid};
 use super::service::{self, Answer, Call, Service};
@@ -127,7 +129,7 @@ impl Action {
     }
 
     /// Cancels the former goal, and then sends this one. `request` begins with a goal id, which the client fills in.
-    pub(super) fn start(&mut self, request: &impl Cdr, now: Instant) {
+    pub(super) fn start(&mut self, request: &impl Serialize, now: Instant) {
         self.give_up(GoalProgress::Busy);
         self.starts += 1;
         (self.wanted, self.end, self.heard) = (Some(cdr::encode(request)), None, now);
@@ -135,7 +137,7 @@ impl Action {
     }
 
     /// Sends a goal that the server takes in place of the running one, as Nav2 does.
-    pub(super) fn replace(&mut self, request: &impl Cdr, now: Instant) {
+    pub(super) fn replace(&mut self, request: &impl Serialize, now: Instant) {
         self.is_ahead = self.sent.as_ref().is_some_and(|sent| sent.cancel.is_none());
         (self.wanted, self.progress) = (Some(cdr::encode(request)), GoalProgress::Busy);
         self.poll(now);

@@ -6,7 +6,7 @@
 use std::time::{Duration, Instant};
 
 use super::action::Action;
-use super::cdr;
+use super::cdr::{self, Text};
 use super::service::{Answer, Call, Service};
 
 /// Time between two questions to the server, and between two tries of a goal.
@@ -90,9 +90,9 @@ impl Readiness {
             Question::Due(_) => {}
             Question::State(call) => match call.poll() {
                 Answer::Pending => {}
-                Answer::Reply(reply) => match cdr::decode_start::<(u8, String)>(&reply) {
+                Answer::Reply(reply) => match cdr::decode_start::<(u8, Text)>(&reply) {
                     Ok((ACTIVE, _)) => self.learn(Server::Active, now),
-                    Ok((_, label)) => self.learn(Server::Inactive(label), now),
+                    Ok((_, Text(label))) => self.learn(Server::Inactive(label), now),
                     Err(_) => self.question = Question::Presence(action.probe()),
                 },
                 // Some servers log each probe, so one that gives no cause for doubt gets none.

@@ -3,7 +3,7 @@
 use std::time::{Duration, Instant};
 
 use super::action::{Action, GoalProgress, with_reason};
-use super::cdr;
+use super::cdr::{self, Text};
 use super::message::{GoalState, Uuid};
 use super::service::{Answer, Call, Service};
 
@@ -69,7 +69,7 @@ impl Worker {
     /// Starts the work. An action gets `goal`; the request of a service has no fields.
     pub fn start(&mut self, goal: &str, now: Instant) {
         match &mut self.0 {
-            Server::Action(action) => action.start(&(Uuid::default(), goal.to_owned()), now),
+            Server::Action(action) => action.start(&(Uuid::default(), Text(goal.to_owned())), now),
             Server::Trigger(trigger) => {
                 // ROS encodes a message without fields as one byte.
                 trigger.call = Some(trigger.service.call(cdr::encode(&0_u8), trigger.timeout));
@@ -94,7 +94,7 @@ impl Worker {
         let Server::Action(action) = &self.0 else {
             return None;
         };
-        let (_, text) = cdr::decode_start::<(GoalState, String)>(action.success()?).ok()?;
+        let (_, Text(text)) = cdr::decode_start::<(GoalState, Text)>(action.success()?).ok()?;
         Some(text).filter(|text| !text.is_empty())
     }
 
@@ -139,8 +139,8 @@ impl Worker {
             GoalProgress::Ended(GoalState::Succeeded, _) => return Work::Done,
             GoalProgress::Ended(GoalState::Canceled, _) => "somebody cancelled the work".into(),
             GoalProgress::Ended(_, reply) => {
-                let result = cdr::decode_start::<(GoalState, String)>(&reply);
-                with_reason("the robot gave up the work", &result.unwrap_or_default().1)
+                let (_, Text(why)) = cdr::decode_start::<(GoalState, Text)>(&reply).unwrap_or_default();
+                with_reason("the robot gave up the work", &why)
             }
             GoalProgress::Refused => "the robot does not accept the work".into(),
             GoalProgress::Forgotten => "the server was restarted during the work".into(),
@@ -156,11 +156,11 @@ impl Trigger {
             None => return self.work.clone(),
             Some(Answer::Pending) => return Work::Busy,
             Some(Answer::Lost) => Work::Failed(format!("no server answers at {key}")),
-            Some(Answer::Reply(reply)) => match cdr::decode::<(bool, String)>(&reply)
+            Some(Answer::Reply(reply)) => match cdr::decode::<(bool, Text)>(&reply)
                 .inspect(|_| self.is_answered = true)
             {
                 Ok((true, _)) => Work::Done,
-                Ok((false, why)) => Work::Failed(with_reason("the robot gave up the work", &why)),
+                Ok((false, Text(why))) => Work::Failed(with_reason("the robot gave up the work", &why)),
                 Err(error) => Work::Failed(format!("{key} is no std_srvs/srv/Trigger: its reply {error}")),
             },
         };

@@ -10,6 +10,7 @@ fields! {
         /// Where the robot is to be, and which way it is to look.
         pose: PoseStamped,
         /// The file of the behavior tree; empty for the usual one.
+        #[serde(with = "cdr::text")]
         behavior_tree: String,
     }
 }

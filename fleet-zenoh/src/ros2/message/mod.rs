@@ -1,10 +1,14 @@
 //! The ROS 2 messages that this crate can publish and receive. Their fields have the names and the order that they have
 //! in ROS.
 
-use super::cdr::{self, Cdr, CdrError, Reader, Writer};
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+use serde_repr::{Deserialize_repr, Serialize_repr};
 
-/// A ROS 2 message that a topic can have as its type.
-pub trait Message: Cdr {
+use super::cdr::{self, CdrError};
+
+/// A ROS 2 message that a topic can have as its type. Its serde traits describe its CDR form.
+pub trait Message: Serialize + DeserializeOwned {
     /// The name of the type in ROS, such as `std_msgs/msg/String`.
     const TYPE: &'static str;
     /// The hash of the type's description. With it ROS checks that both sides use the same definition.
@@ -34,22 +38,10 @@ pub trait Message: Cdr {
 macro_rules! fields {
     ($(#[$doc:meta])* $name:ident as $ros:literal { $($(#[$about:meta])* $field:ident: $of:ty,)* }) => {
         $(#[$doc])*
-        #[derive(Clone, PartialEq, Debug, Default)]
+        #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
         #[allow(clippy::exhaustive_structs)]
         pub struct $name {
             $($(#[$about])* pub $field: $of,)*
-        }
-
-        impl Cdr for $name {
-            const LEAST: usize = 0 $(+ <$of as Cdr>::LEAST)*;
-
-            fn write(&self, to: &mut Writer) {
-                $(self.$field.write(to);)*
-            }
-
-            fn read(from: &mut Reader<'_>) -> Result<Self, CdrError> {
-                Ok($name { $($field: Cdr::read(from)?,)* })
-            }
         }
 
         #[cfg(test)]
@@ -65,28 +57,14 @@ macro_rules! fields {
 
 /// A number of ROS that stands for one of a few things.
 macro_rules! codes {
-    ($(#[$doc:meta])* $name:ident as $number:ty, $kind:literal { $($(#[$about:meta])* $code:ident = $value:literal,)* }) => {
+    ($(#[$doc:meta])* $name:ident as $number:ident, $kind:literal { $($(#[$about:meta])* $code:ident = $value:literal,)* }) => {
         $(#[$doc])*
-        #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
+        #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default, Serialize_repr, Deserialize_repr)]
+        #[repr($number)]
         #[allow(clippy::exhaustive_enums)]
         pub enum $name {
             #[default]
             $($(#[$about])* $code = $value,)*
-        }
-
-        impl Cdr for $name {
-            const LEAST: usize = 1;
-
-            fn write(&self, to: &mut Writer) {
-                (*self as $number).write(to);
-            }
-
-            fn read(from: &mut Reader<'_>) -> Result<Self, CdrError> {
-                match <$number>::read(from)? {
-                    $($value => Ok($name::$code),)*
-                    other => Err(CdrError::Value(other as u8)),
-                }
-            }
         }
 
         #[cfg(test)]
@@ -139,6 +117,7 @@ fields! {
     /// A message with a text.
     StringMessage as "std_msgs/msg/String" {
         /// The text.
+        #[serde(with = "cdr::text")]
         data: String,
     }
 }
@@ -159,6 +138,7 @@ fields! {
         /// The time to which the data belong.
         stamp: Time,
         /// The name of the coordinate frame. Empty if the data have no coordinates.
+        #[serde(with = "cdr::text")]
         frame_id: String,
     }
 }
@@ -181,8 +161,10 @@ fields! {
     /// A named value in a [`DiagnosticStatus`].
     KeyValue as "diagnostic_msgs/msg/KeyValue" {
         /// The name of the value, with its unit if it has one.
+        #[serde(with = "cdr::text")]
         key: String,
         /// The value as text.
+        #[serde(with = "cdr::text")]
         value: String,
     }
 }
@@ -193,10 +175,13 @@ fields! {
         /// How well the component works.
         level: Level,
         /// The name of the component.
+        #[serde(with = "cdr::text")]
         name: String,
         /// A summary in a few words.
+        #[serde(with = "cdr::text")]
         message: String,
         /// The id of the robot or node that the entry is about. Empty if there is none.
+        #[serde(with = "cdr::text")]
         hardware_id: String,
         /// Details, such as measured values.
         values: Vec<KeyValue>,
@@ -245,8 +230,10 @@ fields! {
         /// Temperature of each cell, in degrees Celsius.
         cell_temperature: Vec<f32>,
         /// The place where the battery is built in.
+        #[serde(with = "cdr::text")]
         location: String,
         /// The serial number of the battery.
+        #[serde(with = "cdr::text")]
         serial_number: String,
     }
 }

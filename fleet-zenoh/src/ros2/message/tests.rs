@@ -263,8 +263,11 @@ fn what_is_no_message_is_told_apart() {
         |bytes: &[u8]| StringMessage::decode(&[&[0, 1, 0, 0, bytes.len() as u8, 0, 0, 0], bytes].concat());
     assert_eq!(text(b""), Ok(StringMessage::default()));
     for wrong in [&b"a"[..], b"a\0b\0", b"\xff\0"] {
-        assert_eq!(text(wrong), Err(CdrError::Text(4)), "{wrong:?}");
+        assert_eq!(text(wrong), Err(CdrError::Text(4 + wrong.len())), "{wrong:?}");
     }
+    let mut unknown = goals().encode();
+    *unknown.last_mut().unwrap() = 7;
+    assert_eq!(GoalStatusArray::decode(&unknown), Err(CdrError::Value(7)));
     let inside = StringMessage { data: "a\0b".into() };
     assert_eq!(StringMessage::decode(&inside.encode()).unwrap().data, "ab");
 }

@@ -8,21 +8,22 @@ use super::{Ros2Error, Ros2Node, announce, failed, next_number, read, refused};
 use crate::ros2::action::{Action, Kind};
 use crate::ros2::cdr::{self, CdrError};
 use crate::ros2::latest::{Decode, Latest};
-use crate::ros2::message::{Message, PoseStamped};
+use crate::ros2::message::{Message, PoseStamped, Time};
 use crate::ros2::name::{self, End};
 use crate::ros2::service::{self, Service};
 use crate::ros2::{Navigator, Worker};
 
 /// Bytes of the covariance of a pose: 6 by 6 numbers.
 const COVARIANCE: usize = 36 * size_of::<f64>();
-/// Bytes of a `service_msgs/msg/ServiceEventInfo`, with its padding.
-const EVENT_INFO: usize = 40;
+
+/// A `service_msgs/msg/ServiceEventInfo`: the kind of event, its time, the client, and the number of the request.
+type EventInfo = (u8, Time, [u8; 16], i64);
 
 /// Reads the event of a service: its info, and then a list of at most one request, which begins with a pose.
 fn requested_pose(bytes: &[u8]) -> Result<PoseStamped, CdrError> {
-    match cdr::decode_start::<([u8; EVENT_INFO], u32, PoseStamped)>(bytes)? {
+    match cdr::decode_start::<(EventInfo, u32, PoseStamped)>(bytes)? {
         (_, 1, pose) => Ok(pose),
-        (info, ..) => Err(CdrError::Value(info[0])),
+        ((kind, ..), ..) => Err(CdrError::Value(kind)),
     }
 }
 
