@@ -220,7 +220,7 @@ class Fleet:
 
     def confirm_pose(self, **whom: Any) -> Json:
         """Says that the doubted poses of `robots`, or of `all=True`, are right. Look at each robot first."""
-        return self.ask("confirm-pose", whom)
+        return self.ask("confirm-pose", {field: value for field, value in whom.items() if value})
 
     def pause(self, **whom: Any) -> Json:
         """Lets `tasks` rest, and robots stand still: `robots`, those with `abilities`, those in `region`, or `all=True`."""

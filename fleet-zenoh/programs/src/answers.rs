@@ -25,11 +25,6 @@ pub fn items(list: &Value) -> impl Iterator<Item = &Value> {
     list.as_array().into_iter().flatten()
 }
 
-/// Returns the strings in a JSON list.
-pub fn texts(list: &Value) -> impl Iterator<Item = &str> {
-    items(list).filter_map(Value::as_str)
-}
-
 /// Whether this is the status of the orchestrator that leads.
 pub fn leads(status: &Value) -> bool {
     Sender::of(status).leads

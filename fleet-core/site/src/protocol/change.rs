@@ -4,8 +4,8 @@ use fleet_core::{Priority, TaskChange};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use super::checks;
-use super::json::{present, to_json};
+use super::checks::{check_name, check_required};
+use super::json::{from_json, present, to_json};
 use super::moment::Moment;
 use super::question::{Question, Verb};
 use crate::Wrong;
@@ -17,7 +17,7 @@ use crate::tasks::{Context, Fields};
 /// A good answer is a promise: the task is never done with the old values.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-#[serde(default)]
+#[serde(default, deny_unknown_fields)]
 #[non_exhaustive]
 pub struct ChangeTask {
     /// The name of the task.
@@ -50,45 +50,6 @@ impl ChangeTask {
             id: id.to_owned(),
             ..ChangeTask::default()
         }
-    }
-
-    /// Reads the order as an orchestrator does.
-    ///
-    /// # Errors
-    /// Names the first key that is unknown or wrong.
-    pub fn read(value: &Value) -> Result<Self, Wrong> {
-        let fields = Fields::of(value)?;
-        fields.only(&[&["id"], &Self::KEYS[..]].concat())?;
-        let name = |key| {
-            let name = fields.name(key)?;
-            name.map(|name| checks::name(key, &name)).transpose()
-        };
-        let moment = |key| {
-            let moment = fields.get(key).map(Moment::deserialize).transpose();
-            let wrong = |_| {
-                Wrong::new(
-                    key,
-                    "must be seconds since 1970, a moment as \"2026-12-18T14:00\", or null",
-                )
-            };
-            Ok::<_, Wrong>(value.get(key).and(Some(moment.map_err(wrong)?)))
-        };
-        let order = ChangeTask {
-            id: name("id")?.ok_or_else(|| Wrong::new("id", "is missing"))?,
-            priority: value.get("priority").and(Some(fields.choice("priority")?)),
-            release: moment("release")?,
-            due: moment("due")?,
-            deadline: moment("deadline")?,
-            robot: value.get("robot").and(Some(name("robot")?)),
-        };
-        if order == ChangeTask::new(&order.id) {
-            let keys = Self::KEYS.join(", ");
-            return Err(Wrong::new(
-                "",
-                format_args!("names nothing to change: give one of {keys}"),
-            ));
-        }
-        Ok(order)
     }
 
     /// Returns the change for the library. `context` says what its names and moments stand for.
@@ -128,6 +89,33 @@ impl Question for ChangeTask {
 
     fn verb(&self) -> Verb {
         Verb::Change
+    }
+
+    /// Takes the spellings that a task may have: a name as a number, and a priority in capitals.
+    fn read(json: &Value) -> Result<Self, Wrong> {
+        let (fields, mut plain) = (Fields::of(json)?, json.clone());
+        for key in ["id", "robot"] {
+            if let Some(name) = fields.name(key)? {
+                plain[key] = name.into();
+            }
+        }
+        if let Some(priority) = fields.choice::<Priority>("priority")? {
+            plain["priority"] = to_json(&priority);
+        }
+        let order: Self = from_json(&plain)?;
+        order.check().map(|()| order)
+    }
+
+    fn check(&self) -> Result<(), Wrong> {
+        check_required("id", &self.id)?;
+        if *self == ChangeTask::new(&self.id) {
+            let message = format!("names nothing to change: give one of {}", Self::KEYS.join(", "));
+            return Err(Wrong::new("", message));
+        }
+        self.robot
+            .iter()
+            .flatten()
+            .try_for_each(|robot| check_name("robot", robot))
     }
 }
 

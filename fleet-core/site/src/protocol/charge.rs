@@ -1,19 +1,17 @@
 //! The order that sends robots to charge.
 
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
 
-use super::checks::listed;
+use super::checks::check_names;
 use super::question::{Question, Verb};
 use crate::Wrong;
-use crate::tasks::Fields;
 
 /// Sends robots to charge. Each finishes the task that it has begun, charges, and then works again.
 ///
 /// The answer comes when all have confirmed the order. If one cannot charge, the error names it. The others still go.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-#[serde(default)]
+#[serde(default, deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Charge {
     /// The names of the robots.
@@ -25,16 +23,6 @@ impl Charge {
     pub fn new(robots: Vec<String>) -> Self {
         Charge { robots }
     }
-
-    /// Reads the order as an orchestrator does.
-    ///
-    /// # Errors
-    /// Names the first key that is unknown or wrong.
-    pub fn read(value: &Value) -> Result<Self, Wrong> {
-        let fields = Fields::of(value)?;
-        fields.only(&["robots"])?;
-        listed(&fields, "robots").map(Charge::new)
-    }
 }
 
 impl Question for Charge {
@@ -42,6 +30,10 @@ impl Question for Charge {
 
     fn verb(&self) -> Verb {
         Verb::Charge
+    }
+
+    fn check(&self) -> Result<(), Wrong> {
+        check_names("robots", &self.robots)
     }
 }
 

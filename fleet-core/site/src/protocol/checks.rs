@@ -1,6 +1,5 @@
 //! Checks of the names and lists in an order.
 
-use crate::tasks::Fields;
 use crate::{Wrong, names};
 
 /// The most tasks or robots that one question or answer lists.
@@ -18,20 +17,25 @@ pub(super) fn check_count(key: &str, count: usize, what: &str) -> Result<(), Wro
 }
 
 /// Checks the name in the field `key`. An order has robots in `robot` or `robots`, and tasks in any other.
-pub(super) fn name(key: impl Into<String>, text: &str) -> Result<String, Wrong> {
-    let key = key.into();
+pub(super) fn check_name(key: &str, text: &str) -> Result<(), Wrong> {
     let checked = match key.starts_with("robot") {
         true => names::id(text).map(drop),
         false => names::task_id(text).map(drop),
     };
-    checked.map_err(|error| Wrong::new(key, error))?;
-    Ok(text.to_owned())
+    checked.map_err(|error| Wrong::new(key, error))
 }
 
-/// A list of at least one name.
-pub(super) fn listed(fields: &Fields<'_>, key: &str) -> Result<Vec<String>, Wrong> {
-    let list = fields.texts(key)?;
+/// Checks a name that is empty if its key is missing.
+pub(super) fn check_required(key: &str, text: &str) -> Result<(), Wrong> {
+    match text {
+        "" => Err(Wrong::new(key, "is missing")),
+        _ => check_name(key, text),
+    }
+}
+
+/// Checks a list of at least one name.
+pub(super) fn check_names(key: &str, list: &[String]) -> Result<(), Wrong> {
     check_count(key, list.len(), "ids")?;
-    let item = |(k, text)| name(format!("{key}[{k}]"), text);
-    list.into_iter().enumerate().map(item).collect()
+    let mut items = list.iter().enumerate();
+    items.try_for_each(|(k, text)| check_name(&format!("{key}[{k}]"), text))
 }

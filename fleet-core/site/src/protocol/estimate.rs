@@ -5,11 +5,11 @@ use serde_json::Value;
 
 use super::question::{Question, Verb};
 use super::task::{Bid, Declined, OwnTerm};
-use crate::tasks::Fields;
-use crate::{Wrong, names};
+use crate::names;
 
 /// Asks the robots what they would bid for a task. Nothing is submitted or reserved.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
 #[non_exhaustive]
 pub struct GetEstimate {
     /// The task, as [`tasks::task`](crate::tasks::task) reads it. It needs no id.
@@ -20,19 +20,6 @@ impl GetEstimate {
     /// Creates the question. [`tasks::json`](crate::tasks::json) writes a task.
     pub const fn new(task: Value) -> Self {
         GetEstimate { task }
-    }
-
-    /// Reads the question as an orchestrator does, but not yet its task.
-    ///
-    /// # Errors
-    /// Names the first key that is unknown or missing.
-    pub fn read(value: &Value) -> Result<Self, Wrong> {
-        let fields = Fields::of(value)?;
-        fields.only(&["task"])?;
-        let task = fields
-            .get("task")
-            .ok_or_else(|| Wrong::new("task", "is missing"))?;
-        Ok(GetEstimate::new(task.clone()))
     }
 }
 

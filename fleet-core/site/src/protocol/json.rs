@@ -6,12 +6,41 @@ use serde::de::{DeserializeOwned, Error};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use serde_json::Value;
 
+use crate::Wrong;
+use crate::tasks::Fields;
+
 /// Returns `message` as the programs write it, with the keys of each object in alphabetical order.
 ///
 /// # Panics
 /// If `message` has no JSON form. All types of this module have one.
 pub fn to_json(message: &impl Serialize) -> Value {
     serde_json::to_value(message).expect("the keys of its maps are strings")
+}
+
+/// Reads a message from a JSON object.
+///
+/// # Errors
+/// Names the first field that does not fit the type.
+pub fn from_json<T: DeserializeOwned>(json: &Value) -> Result<T, Wrong> {
+    // Serde would also fill the fields from a list, by their order.
+    Fields::of(json)?;
+    serde_path_to_error::deserialize(json).map_err(|error| {
+        let (path, message) = (error.path().to_string(), error.inner().to_string());
+        let wrong = match message.strip_prefix("missing field `") {
+            Some(field) => Wrong::new(field.trim_end_matches('`'), "is missing"),
+            // Serde quotes a key or value whole, however long it is, and the message goes into the audit.
+            None => match message.rsplit_once(", expected ") {
+                Some((found, expected)) => {
+                    Wrong::new("", format_args!("{found:.100}, expected {expected:.300}"))
+                }
+                None => Wrong::new("", format_args!("{message:.300}")),
+            },
+        };
+        match error.path().iter().next() {
+            Some(_) => wrong.within(format_args!("{path:.100}")),
+            None => wrong,
+        }
+    })
 }
 
 /// The name of a variant, as JSON has it.

@@ -6,11 +6,9 @@ use fleet_core::Node;
 use fleet_core::ledger::Commitment;
 use fleet_maps::SiteMap;
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
 
-use super::checks;
+use super::checks::{check_name, check_required};
 use super::question::{Question, Verb};
-use crate::tasks::Fields;
 use crate::tasks::json::{Label, Location};
 use crate::{Wrong, names};
 
@@ -77,7 +75,7 @@ impl fmt::Display for StrandedLoad {
 /// Tells the fleet that a person has taken a stranded load off a robot.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-#[serde(default)]
+#[serde(default, deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Clear {
     /// The name of the robot.
@@ -99,26 +97,6 @@ impl Clear {
             delivered: false,
         }
     }
-
-    /// Reads the order as an orchestrator does.
-    ///
-    /// # Errors
-    /// Names the first key that is unknown or wrong.
-    pub fn read(value: &Value) -> Result<Self, Wrong> {
-        let fields = Fields::of(value)?;
-        fields.only(&["robot", "task", "delivered"])?;
-        let name = |key: &str| fields.text(key)?.map(|text| checks::name(key, text)).transpose();
-        let robot = name("robot")?.ok_or_else(|| Wrong::new("robot", "is missing"))?;
-        let (task, delivered) = (name("task")?, fields.flag("delivered")?);
-        if delivered && task.is_none() {
-            return Err(Wrong::new("task", "is missing: name the task that was delivered"));
-        }
-        Ok(Clear {
-            robot,
-            task,
-            delivered,
-        })
-    }
 }
 
 impl Question for Clear {
@@ -126,6 +104,15 @@ impl Question for Clear {
 
     fn verb(&self) -> Verb {
         Verb::Clear
+    }
+
+    fn check(&self) -> Result<(), Wrong> {
+        check_required("robot", &self.robot)?;
+        match &self.task {
+            Some(task) => check_name("task", task),
+            None if self.delivered => Err(Wrong::new("task", "is missing: name the task that was delivered")),
+            None => Ok(()),
+        }
     }
 
     fn is_best(answer: &Self::Answer) -> bool {

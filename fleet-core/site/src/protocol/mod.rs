@@ -59,7 +59,7 @@ pub use founding::{ForeignFolder, Found, Founded, Recover};
 pub use halts::HaltRecord;
 pub use health::{Health, HealthSummary, NodeHealth};
 pub use incidents::{Incident, IncidentAlert, IncidentStep, StepOrder};
-pub use json::{Received, present, to_json};
+pub use json::{Received, from_json, present, to_json};
 pub use loads::{Clear, Cleared, StrandedLoad, Unload, Unloading};
 pub use moment::Moment;
 pub use news::{News, reopening};

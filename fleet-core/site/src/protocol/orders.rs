@@ -1,12 +1,10 @@
 //! Orders and questions about tasks and robots.
 
-use std::mem::offset_of;
-
 use fleet_core::Ability;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use super::checks::{TASKS, check_count, listed, name};
+use super::checks::{TASKS, check_count, check_name, check_names, check_required};
 use super::json::Received;
 use super::moment::Moment;
 use super::outcomes::{Cancelled, Drained, Paused, Reopened, Submitted};
@@ -14,20 +12,11 @@ use super::question::{Question, Verb};
 use super::status::TaskCounts;
 use super::task::{Explanation, TaskPage, TaskState};
 use crate::Wrong;
-use crate::tasks::Fields;
-
-/// Refuses all keys but these, and binds each name to its key. A name that is no field of `Self` does not compile.
-macro_rules! keys {
-    ($fields:ident, $($key:ident),+) => {
-        $(let ($key, _) = (stringify!($key), offset_of!(Self, $key));)+
-        $fields.only(&[$($key),+])?;
-    };
-}
 
 /// Submits tasks. The answer comes when a majority of the orchestrators has them.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-#[serde(default)]
+#[serde(default, deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Submit {
     /// The tasks, each as [`tasks::task`](crate::tasks::task) reads it.
@@ -40,18 +29,6 @@ impl Submit {
     pub fn new(tasks: Vec<Value>) -> Self {
         Submit { tasks }
     }
-
-    /// Reads the order as an orchestrator does, but not yet its tasks.
-    ///
-    /// # Errors
-    /// Names the first key that is unknown or wrong.
-    pub fn read(value: &Value) -> Result<Self, Wrong> {
-        let fields = Fields::of(value)?;
-        keys!(fields, tasks);
-        let list = fields.list(tasks)?;
-        check_count(tasks, list.len(), "tasks")?;
-        Ok(Submit::new(list.to_vec()))
-    }
 }
 
 impl Question for Submit {
@@ -59,6 +36,10 @@ impl Question for Submit {
 
     fn verb(&self) -> Verb {
         Verb::Submit
+    }
+
+    fn check(&self) -> Result<(), Wrong> {
+        check_count("tasks", self.tasks.len(), "tasks")
     }
 
     fn is_best(answer: &Self::Answer) -> bool {
@@ -69,7 +50,7 @@ impl Question for Submit {
 /// Cancels tasks. The answer comes when each has ended.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-#[serde(default)]
+#[serde(default, deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Cancel {
     /// The names of the tasks.
@@ -81,16 +62,6 @@ impl Cancel {
     pub fn new(tasks: Vec<String>) -> Self {
         Cancel { tasks }
     }
-
-    /// Reads the order as an orchestrator does.
-    ///
-    /// # Errors
-    /// Names the first key that is unknown or wrong.
-    pub fn read(value: &Value) -> Result<Self, Wrong> {
-        let fields = Fields::of(value)?;
-        keys!(fields, tasks);
-        listed(&fields, tasks).map(Cancel::new)
-    }
 }
 
 impl Question for Cancel {
@@ -98,6 +69,10 @@ impl Question for Cancel {
 
     fn verb(&self) -> Verb {
         Verb::Cancel
+    }
+
+    fn check(&self) -> Result<(), Wrong> {
+        check_names("tasks", &self.tasks)
     }
 
     fn is_best(answer: &Self::Answer) -> bool {
@@ -108,7 +83,7 @@ impl Question for Cancel {
 /// Lets other robots have the tasks that wait for their lost robot.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-#[serde(default)]
+#[serde(default, deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Reopen {
     /// The names of the tasks.
@@ -120,16 +95,6 @@ impl Reopen {
     pub fn new(tasks: Vec<String>) -> Self {
         Reopen { tasks }
     }
-
-    /// Reads the order as an orchestrator does.
-    ///
-    /// # Errors
-    /// Names the first key that is unknown or wrong.
-    pub fn read(value: &Value) -> Result<Self, Wrong> {
-        let fields = Fields::of(value)?;
-        keys!(fields, tasks);
-        listed(&fields, tasks).map(Reopen::new)
-    }
 }
 
 impl Question for Reopen {
@@ -137,6 +102,10 @@ impl Question for Reopen {
 
     fn verb(&self) -> Verb {
         Verb::Reopen
+    }
+
+    fn check(&self) -> Result<(), Wrong> {
+        check_names("tasks", &self.tasks)
     }
 
     fn is_best(answer: &Self::Answer) -> bool {
@@ -147,7 +116,7 @@ impl Question for Reopen {
 /// Takes robots out of service, or back into it.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-#[serde(default)]
+#[serde(default, deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Drain {
     /// The names of the robots.
@@ -162,24 +131,6 @@ pub struct Drain {
 }
 
 impl Drain {
-    /// Reads the order as an orchestrator does.
-    ///
-    /// # Errors
-    /// Names the first key that is unknown or wrong.
-    pub fn read(value: &Value) -> Result<Self, Wrong> {
-        let fields = Fields::of(value)?;
-        keys!(fields, robots, all, how, undo);
-        let (all, undo) = (fields.flag(all)?, fields.flag(undo)?);
-        let robots = if all { Vec::new() } else { listed(&fields, robots)? };
-        let how = fields.choice(how)?;
-        Ok(Drain {
-            robots,
-            all,
-            how,
-            undo,
-        })
-    }
-
     /// Returns the drain that the robots are to have. `None` means that they are in service.
     pub fn wanted(&self) -> Option<fleet_core::Drain> {
         (!self.undo).then(|| self.how.unwrap_or(fleet_core::Drain::Reassign))
@@ -192,12 +143,19 @@ impl Question for Drain {
     fn verb(&self) -> Verb {
         Verb::Drain
     }
+
+    fn check(&self) -> Result<(), Wrong> {
+        match self.all {
+            true => Ok(()),
+            false => check_names("robots", &self.robots),
+        }
+    }
 }
 
 /// Makes robots stand still: those that it names, and those of a group. An orchestrator reads it as a [`Pause`].
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-#[serde(default)]
+#[serde(default, deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Halt {
     /// The names of the robots.
@@ -227,7 +185,7 @@ impl Question for Halt {
 /// Pauses tasks and halts robots, or resumes them.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-#[serde(default)]
+#[serde(default, deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Pause {
     /// The names of the tasks.
@@ -255,49 +213,6 @@ pub struct Pause {
 }
 
 impl Pause {
-    /// Reads the order as an orchestrator does.
-    ///
-    /// # Errors
-    /// Names the first key that is unknown or wrong.
-    pub fn read(value: &Value) -> Result<Self, Wrong> {
-        let (of_halts, mut targets) = (Fields::of(value)?, value.clone());
-        // Each of these fits only some verbs, so the error for an unknown key does not list them.
-        let [why, locked, halts] = ["why", "locked", "halts"];
-        if let Value::Object(targets) = &mut targets {
-            targets.retain(|key, _| ![why, locked, halts].contains(&key.as_str()));
-        }
-        let fields = Fields::of(&targets)?;
-        keys!(fields, tasks, robots, abilities, region, all);
-        let given = |key| fields.get(key).map(|_| listed(&fields, key)).transpose();
-        let ability = |name: &str| match Ability::new(name) {
-            Ok(_) => Ok(name.to_owned()),
-            Err(invalid) => Err(Wrong::new(abilities, invalid.problem)),
-        };
-        let order = Pause {
-            tasks: given(tasks)?,
-            robots: given(robots)?,
-            abilities: fields
-                .texts(abilities)?
-                .into_iter()
-                .map(ability)
-                .collect::<Result<_, _>>()?,
-            region: corners(&fields, region)?,
-            all: fields.flag(all)?,
-            why: of_halts.text(why)?.map(str::to_owned),
-            locked: of_halts.flag(locked)?,
-            halts: of_halts.texts(halts)?.into_iter().map(str::to_owned).collect(),
-            resumes: false,
-        };
-        match order.tasks.is_some() || order.robots.is_some() || order.has_group() || !order.halts.is_empty()
-        {
-            true => Ok(order),
-            false => Err(Wrong::new(
-                "",
-                "names nobody: give tasks, robots, abilities, region or all",
-            )),
-        }
-    }
-
     /// Returns whether the order is for a group of robots.
     pub fn has_group(&self) -> bool {
         self.all || !self.abilities.is_empty() || self.region.is_some()
@@ -333,12 +248,26 @@ impl Question for Pause {
     fn verb(&self) -> Verb {
         if self.resumes { Verb::Resume } else { Verb::Pause }
     }
+
+    fn check(&self) -> Result<(), Wrong> {
+        for (key, names) in [("tasks", &self.tasks), ("robots", &self.robots)] {
+            names.iter().try_for_each(|names| check_names(key, names))?;
+        }
+        for name in &self.abilities {
+            Ability::new(name).map_err(|invalid| Wrong::new("abilities", invalid.problem))?;
+        }
+        if self.tasks.is_none() && self.robots.is_none() && !self.has_group() && self.halts.is_empty() {
+            let message = "names nobody: give tasks, robots, abilities, region or all";
+            return Err(Wrong::new("", message));
+        }
+        Ok(())
+    }
 }
 
 /// Asks for a page of tasks, in the order of their ids.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-#[serde(default)]
+#[serde(default, deny_unknown_fields)]
 #[non_exhaustive]
 pub struct List {
     /// The phases of the tasks. Any phase will do if this is empty.
@@ -359,64 +288,25 @@ pub struct List {
     pub until: Option<Moment>,
 }
 
-impl List {
-    /// Reads the question as an orchestrator does.
-    ///
-    /// # Errors
-    /// Names the first key that is unknown or wrong.
-    pub fn read(value: &Value) -> Result<Self, Wrong> {
-        let fields = Fields::of(value)?;
-        keys!(fields, phases, after, limit, robot, since, until);
-        let moment = |key| {
-            let wrong = |_| {
-                Wrong::new(
-                    key,
-                    "must be seconds since 1970, or a moment as \"2026-12-18T14:00\"",
-                )
-            };
-            fields
-                .get(key)
-                .map(Moment::deserialize)
-                .transpose()
-                .map_err(wrong)
-        };
-        let phase = |text: &str| match TaskCounts::PHASES.contains(&text) {
-            true => Ok(text.to_owned()),
-            false => {
-                let known = TaskCounts::PHASES.join(", ");
-                Err(Wrong::new(
-                    phases,
-                    format_args!("'{text}' is none: there are {known}"),
-                ))
-            }
-        };
-        let size = |size: f64| match (1.0..=TASKS as f64).contains(&size) {
-            true => Ok(size as usize),
-            false => Err(Wrong::new(
-                limit,
-                format_args!("must be from 1 to {TASKS}, but is {size}"),
-            )),
-        };
-        Ok(List {
-            phases: fields
-                .texts(phases)?
-                .into_iter()
-                .map(phase)
-                .collect::<Result<_, _>>()?,
-            after: fields.text(after)?.map(|text| name(after, text)).transpose()?,
-            limit: fields.number(limit)?.map(size).transpose()?,
-            robot: fields.text(robot)?.map(|text| name(robot, text)).transpose()?,
-            since: moment(since)?,
-            until: moment(until)?,
-        })
-    }
-}
-
 impl Question for List {
     type Answer = TaskPage<Received<TaskState>>;
 
     fn verb(&self) -> Verb {
         Verb::List
+    }
+
+    fn check(&self) -> Result<(), Wrong> {
+        let is_unknown = |phase: &&String| !TaskCounts::PHASES.contains(&phase.as_str());
+        if let Some(phase) = self.phases.iter().find(is_unknown) {
+            let message = format!("'{phase}' is none: there are {}", TaskCounts::PHASES.join(", "));
+            return Err(Wrong::new("phases", message));
+        }
+        if let Some(limit) = self.limit.filter(|limit| !(1..=TASKS).contains(limit)) {
+            let message = format_args!("must be from 1 to {TASKS}, but is {limit}");
+            return Err(Wrong::new("limit", message));
+        }
+        self.after.iter().try_for_each(|task| check_name("after", task))?;
+        self.robot.iter().try_for_each(|robot| check_name("robot", robot))
     }
 
     fn is_best(answer: &Self::Answer) -> bool {
@@ -428,7 +318,7 @@ impl Question for List {
 /// Asks why a task went to its robot, or why it waits.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-#[serde(default)]
+#[serde(default, deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Explain {
     /// The name of the task.
@@ -440,17 +330,6 @@ impl Explain {
     pub fn new(id: impl Into<String>) -> Self {
         Explain { id: id.into() }
     }
-
-    /// Reads the question as an orchestrator does.
-    ///
-    /// # Errors
-    /// Names the first key that is unknown or wrong.
-    pub fn read(value: &Value) -> Result<Self, Wrong> {
-        let fields = Fields::of(value)?;
-        keys!(fields, id);
-        let text = fields.text(id)?.ok_or_else(|| Wrong::new(id, "is missing"))?;
-        name(id, text).map(Explain::new)
-    }
 }
 
 impl Question for Explain {
@@ -460,20 +339,15 @@ impl Question for Explain {
         Verb::Explain
     }
 
+    fn check(&self) -> Result<(), Wrong> {
+        check_required("id", &self.id)
+    }
+
     fn is_best(answer: &Self::Answer) -> bool {
         // Only the one that led knows of the auction, and the one that leads why nobody has the task.
         match &answer.state.robot {
             None => answer.leads,
             Some(robot) => answer.award.as_ref().is_some_and(|award| award.robot == *robot),
         }
-    }
-}
-
-fn corners(fields: &Fields<'_>, key: &str) -> Result<Option<[f64; 4]>, Wrong> {
-    let numbers: Option<Vec<f64>> = fields.list(key)?.iter().map(Value::as_f64).collect();
-    match numbers.as_deref() {
-        Some([]) => Ok(None),
-        Some(&[x1, y1, x2, y2]) => Ok(Some([x1, y1, x2, y2])),
-        _ => Err(Wrong::new(key, "must be four numbers: x, y, x, y of two corners")),
     }
 }

@@ -6,7 +6,8 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
-use crate::names;
+use super::json::from_json;
+use crate::{Wrong, names};
 
 /// What a client sends to the orchestrators: an order, or a question that only reads.
 pub trait Question: Serialize {
@@ -15,6 +16,26 @@ pub trait Question: Serialize {
 
     /// Returns the verb in the key of the question.
     fn verb(&self) -> Verb;
+
+    /// Reads the question as an orchestrator does. A task in it stays JSON, because its names depend on the site.
+    ///
+    /// # Errors
+    /// Names the first key that is unknown, missing or wrong.
+    fn read(json: &Value) -> Result<Self, Wrong>
+    where
+        Self: DeserializeOwned,
+    {
+        let question: Self = from_json(json)?;
+        question.check().map(|()| question)
+    }
+
+    /// Checks what the types of the fields cannot say, such as the form of a name or the length of a list.
+    ///
+    /// # Errors
+    /// Names the first key that is missing or wrong.
+    fn check(&self) -> Result<(), Wrong> {
+        Ok(())
+    }
 
     /// Returns whether no other orchestrator can give a better answer, so that a client need not wait for the others.
     fn is_best(_answer: &Self::Answer) -> bool {

@@ -12,7 +12,7 @@ use super::question::{Question, Verb};
 /// Holds a resource for a robot that the fleet can only watch, or releases it. A client repeats it until it is answered.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-#[serde(deny_unknown_fields, expecting = "struct Order")]
+#[serde(deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Hold {
     /// The name of the resource.

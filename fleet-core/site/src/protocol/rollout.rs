@@ -32,7 +32,7 @@ impl Question for GetRollout {
 /// Steers the rollout. A client repeats it until a majority has stored it.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-#[serde(deny_unknown_fields, expecting = "struct Request")]
+#[serde(deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Update {
     /// A number that the client draws, so that a repeated order takes effect once.

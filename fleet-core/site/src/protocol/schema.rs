@@ -1,16 +1,23 @@
 //! JSON Schemas of what the other types do not describe: a task as people write it, and the words of `fleet-core`.
+//!
+//! JSON fits one of these schemas if it deserializes as its type.
 
 use std::borrow::Cow;
 
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
+use serde::de::Error;
+use serde::{Deserialize, Deserializer};
 use serde_json::{Map, Value};
 
 use super::json::word;
 use super::moment::Moment;
 use crate::tasks::json::Label;
 
+/// A full turn in radians, rounded up.
+const TURN: f64 = 6.3;
+
 /// Any JSON object.
-#[derive(JsonSchema)]
+#[derive(Deserialize, JsonSchema)]
 #[schemars(rename = "JsonObject")]
 #[expect(dead_code, reason = "only its schema is used")]
 pub(crate) struct Object(Map<String, Value>);
@@ -18,7 +25,9 @@ pub(crate) struct Object(Map<String, Value>);
 /// Declares the schema of an enum of `fleet-core`, with the words that its variants have in JSON.
 macro_rules! words {
     ($($name:ident = $of:path: $($variant:ident),+;)+) => {$(
-        pub(crate) struct $name;
+        #[derive(Deserialize)]
+        #[expect(dead_code, reason = "only its schema is used")]
+        pub(crate) struct $name($of);
 
         impl JsonSchema for $name {
             fn schema_name() -> Cow<'static, str> {
@@ -45,8 +54,9 @@ words! {
 }
 
 /// An object of texts, numbers and booleans, or a text such as `item=box-7; force=2.5`.
-#[derive(JsonSchema)]
-#[schemars(untagged, inline)]
+#[derive(Deserialize, JsonSchema)]
+#[serde(untagged, expecting = "must be an object or a text")]
+#[schemars(inline)]
 #[expect(dead_code, reason = "only its schema is used")]
 enum Parameters {
     Object(Object),
@@ -54,8 +64,9 @@ enum Parameters {
 }
 
 /// `true` for all stops, `false` for none, or the number of the first stops.
-#[derive(JsonSchema)]
-#[schemars(untagged, inline)]
+#[derive(Deserialize, JsonSchema)]
+#[serde(untagged, expecting = "must be true, false, or a number of stops")]
+#[schemars(inline)]
 #[expect(dead_code, reason = "only its schema is used")]
 enum Interruptible {
     All(bool),
@@ -63,14 +74,15 @@ enum Interruptible {
 }
 
 /// A task to submit.
-#[derive(JsonSchema)]
-#[schemars(deny_unknown_fields)]
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, expecting = "an object")]
 #[expect(dead_code, reason = "only its schema is used")]
 #[expect(missing_debug_implementations, reason = "it has no values")]
 pub struct NewTask {
     /// The name of the task: 1 to 64 ASCII letters, digits, `-`, `_`, `.`, `/`, `#` and `:`. A path that has it makes it optional.
     id: Option<Label>,
     /// One robot visits them in this order.
+    #[serde(deserialize_with = "stops")]
     #[schemars(length(min = 1))]
     stops: Vec<NewStop>,
     /// Work must not begin before this moment.
@@ -102,8 +114,8 @@ pub struct NewTask {
 }
 
 /// A stop of a task to submit. It has either `site`, or `x` and `y`.
-#[derive(JsonSchema)]
-#[schemars(deny_unknown_fields)]
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, expecting = "an object")]
 #[expect(dead_code, reason = "only its schema is used")]
 struct NewStop {
     /// The name of a place.
@@ -115,9 +127,11 @@ struct NewStop {
     /// The level, if the map has levels.
     level: Option<Label>,
     /// The direction that the robot faces there, in radians, counter-clockwise from the x axis.
-    #[schemars(range(min = -6.3, max = 6.3))]
+    #[serde(default, deserialize_with = "heading")]
+    #[schemars(range(min = -TURN, max = TURN))]
     heading: Option<f64>,
     /// Seconds of work there.
+    #[serde(default, deserialize_with = "service")]
     #[schemars(range(min = 0))]
     service: Option<f64>,
     /// What the robot picks up (above 0) or puts down (below 0).
@@ -126,6 +140,27 @@ struct NewStop {
     action: Option<String>,
     /// The parameters of the action.
     parameters: Option<Parameters>,
+}
+
+fn stops<'de, D: Deserializer<'de>>(from: D) -> Result<Vec<NewStop>, D::Error> {
+    let stops = Some(Vec::deserialize(from)?).filter(|stops| !stops.is_empty());
+    stops.ok_or_else(|| D::Error::custom("must have at least one stop"))
+}
+
+fn heading<'de, D: Deserializer<'de>>(from: D) -> Result<Option<f64>, D::Error> {
+    match Option::<f64>::deserialize(from)? {
+        Some(radians) if radians.abs() > TURN => Err(D::Error::custom(format_args!(
+            "must be radians from -{TURN} to {TURN}, but is {radians}"
+        ))),
+        heading => Ok(heading),
+    }
+}
+
+fn service<'de, D: Deserializer<'de>>(from: D) -> Result<Option<f64>, D::Error> {
+    match Option::<f64>::deserialize(from)? {
+        Some(..0.0) => Err(D::Error::custom("must be seconds, 0 or more")),
+        service => Ok(service),
+    }
 }
 
 #[cfg(test)]

@@ -57,14 +57,6 @@ impl<'a> Fields<'a> {
         self.typed(field, "a number", Value::as_f64)
     }
 
-    /// Returns a field that must be a boolean, or `false` if it is missing.
-    ///
-    /// # Errors
-    /// If it is something else.
-    pub fn flag(&self, field: &str) -> Result<bool, Wrong> {
-        Ok(self.typed(field, "true or false", Value::as_bool)? == Some(true))
-    }
-
     /// Returns a field that must be a list, or an empty list if it is missing.
     ///
     /// # Errors

@@ -18,7 +18,7 @@ pub fn json(task: &fleet_core::Task) -> Value {
 /// What people call a place or a level.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-#[serde(untagged)]
+#[serde(untagged, expecting = "must be a text or a number")]
 #[non_exhaustive]
 pub enum Label {
     /// A name on the map.

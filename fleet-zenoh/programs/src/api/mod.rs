@@ -3,7 +3,7 @@
 //! One table of [`operations`] gives the routes, the checks of requests, and the OpenAPI description.
 
 mod alerts;
-mod check;
+mod bodies;
 mod events;
 mod history;
 mod openapi;
@@ -48,8 +48,6 @@ struct Api {
     backend: Arc<dyn Backend>,
     relay: Relay,
     feeds: Feeds,
-    /// The schemas that those of the operations refer to.
-    schemas: Value,
     rate: Rate,
     workers: [Arc<Semaphore>; 2],
 }
@@ -63,7 +61,6 @@ pub(crate) fn router(backend: Arc<dyn Backend>, views: Views, feeds: Feeds, rate
         backend,
         relay: Relay { views },
         feeds,
-        schemas: description["components"]["schemas"].clone(),
         rate: Rate::new(rate),
         workers: WORKERS.map(|workers| Arc::new(Semaphore::new(workers))),
     });
@@ -100,7 +97,7 @@ impl Api {
             let message = format_args!("{why}: use the token of an operator");
             return Err(failure(StatusCode::FORBIDDEN, "", message));
         }
-        let call = Call::read(caller, &operation, &self.schemas, request).await?;
+        let call = Call::read(caller, &operation, request).await?;
         if may_halt && !is_urgent(&call.body) {
             self.rate.take(call.caller.user())?;
         }

@@ -89,7 +89,7 @@ fn one(operation: &Operation) -> Value {
     let mut described = json!({
         "operationId": operation.name, "summary": operation.summary, "tags": [tag], "parameters": parameters,
     });
-    if let Some(body) = &operation.body {
+    if let Some((body, _)) = &operation.body {
         described["requestBody"] = json!({ "required": true, "content": content(body) });
     }
     let (responses, answer) = (&mut described["responses"], |description| {

@@ -6,9 +6,11 @@ use axum::http::{Method, StatusCode};
 use fleet_site::protocol::schema::NewTask;
 use fleet_site::protocol::{self as typed, Question, Verb};
 use schemars::JsonSchema;
+use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
 use super::alerts;
+use super::bodies::{self, Check, fits};
 use super::history::{History, HistoryFilter, HistoryQuery};
 use super::refusal::refused;
 use super::relay::{Answer, Relay};
@@ -31,9 +33,9 @@ pub(super) struct Operation {
     pub(super) summary: &'static str,
     /// The order that it gives. The user's role must allow it.
     pub(super) verb: Option<Verb>,
-    /// The schemas of its parameters, of its body and of its answer.
+    /// The schemas of its parameters, of its body and of its answer. That of the body comes with its check.
     pub(super) query: Value,
-    pub(super) body: Option<Value>,
+    pub(super) body: Option<(Value, Check)>,
     pub(super) answer: Value,
     pub(super) handler: Handler,
 }
@@ -66,12 +68,12 @@ struct Table<'a> {
 
 impl Table<'_> {
     fn tasks(&mut self) {
-        let body = self.schemas.request::<NewTask>();
+        let body = self.body::<NewTask, NewTask>();
         let summary = "Submit a task under your own id. To send it again is harmless";
         let put = self.add::<NoQuery, Accepted>("/v1/tasks/{id}", "submit_task", summary, tasks::submit);
         (put.method, put.verb, put.body) = (Method::PUT, Some(Verb::Submit), Some(body));
 
-        let body = self.schemas.request::<typed::ChangeTask>();
+        let body = self.body::<typed::ChangeTask, typed::ChangeTask>();
         let summary = "Change a task that has not begun";
         let patch =
             self.add::<NoQuery, typed::TaskChanged>("/v1/tasks/{id}", "change_task", summary, tasks::change);
@@ -86,7 +88,7 @@ impl Table<'_> {
         );
         (post.method, post.verb) = (Method::POST, Some(Verb::Cancel));
 
-        let body = self.schemas.request::<NewTask>();
+        let body = self.body::<NewTask, NewTask>();
         let summary = "Ask which robot would do a task, and when it would end. Nothing is submitted";
         let post =
             self.add::<NoQuery, typed::Estimate>("/v1/estimates", "estimate_task", summary, tasks::estimate);
@@ -141,7 +143,7 @@ impl Table<'_> {
     }
 
     fn orders(&mut self) {
-        self.order::<typed::Submit>(Verb::Submit, "Submit up to 1,000 tasks");
+        self.order_as::<typed::Submit, bodies::Submit>(Verb::Submit, "Submit up to 1,000 tasks");
         self.order::<typed::Cancel>(Verb::Cancel, "Cancel tasks");
         self.order::<typed::ChangeTask>(Verb::Change, "Change a task that has not begun");
         self.order::<typed::Pause>(Verb::Pause, "Pause tasks, and halt robots");
@@ -173,13 +175,27 @@ impl Table<'_> {
             "Tell all operators that you have seen an alert",
         );
         self.order::<typed::AddPlace>(Verb::Place, "Add a named place");
-        self.order::<typed::Update>(Verb::Update, "Steer the rollout of an update");
-        self.order::<typed::Configure>(Verb::Configure, "Change the fleet's settings or its access list");
+        self.order_as::<typed::Update, bodies::Update>(Verb::Update, "Steer the rollout of an update");
+        self.order_as::<typed::Configure, bodies::Configure>(
+            Verb::Configure,
+            "Change the fleet's settings or its access list",
+        );
     }
 
     /// Adds `POST /v1/orders/<verb>`.
-    fn order<Q: Question<Answer: JsonSchema> + JsonSchema>(&mut self, verb: Verb, summary: &'static str) {
-        let (body, path) = (self.schemas.request::<Q>(), format!("/v1/orders/{}", verb.name()));
+    fn order<Q>(&mut self, verb: Verb, summary: &'static str)
+    where
+        Q: Question<Answer: JsonSchema> + JsonSchema + DeserializeOwned,
+    {
+        self.order_as::<Q, Q>(verb, summary);
+    }
+
+    /// Adds an order whose body is checked as a `B`.
+    fn order_as<Q, B: DeserializeOwned>(&mut self, verb: Verb, summary: &'static str)
+    where
+        Q: Question<Answer: JsonSchema> + JsonSchema,
+    {
+        let (body, path) = (self.body::<Q, B>(), format!("/v1/orders/{}", verb.name()));
         let name = verb.name().replace('-', "_");
         let post = self.add::<NoQuery, Q::Answer>(&path, &name, summary, move |relay, call| {
             let answer = relay.order(&call, verb)?;
@@ -191,10 +207,14 @@ impl Table<'_> {
         (post.method, post.verb, post.body) = (Method::POST, Some(verb), Some(body));
     }
 
+    fn body<S: JsonSchema, B: DeserializeOwned>(&mut self) -> (Value, Check) {
+        (self.schemas.request::<S>(), fits::<B>)
+    }
+
     /// Adds `GET /v1/<verb>`, whose parameters are the fields of the question.
     fn question<Q>(&mut self, summary: &'static str)
     where
-        Q: Question<Answer: JsonSchema> + JsonSchema + Default + serde::de::DeserializeOwned,
+        Q: Question<Answer: JsonSchema> + JsonSchema + Default + DeserializeOwned,
     {
         let verb = Q::default().verb().name();
         let ask = |relay: &Relay, call: Call| {

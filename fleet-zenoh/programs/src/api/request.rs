@@ -9,7 +9,6 @@ use serde::de::DeserializeOwned;
 use serde_json::{Map, Value};
 
 use super::JSON;
-use super::check::check;
 use super::operations::Operation;
 use super::refusal::failure;
 use crate::ask::QUESTION;
@@ -29,7 +28,6 @@ impl Call {
     pub(super) async fn read(
         caller: Caller,
         operation: &Operation,
-        schemas: &Value,
         mut request: Request,
     ) -> Result<Self, Failure> {
         let bad = |wrong| Failure::new(StatusCode::BAD_REQUEST, wrong);
@@ -43,11 +41,10 @@ impl Call {
             names::task_id(&id).map_err(|error| bad(Wrong::new("id", error)))?;
         }
         let query = query(request.uri().query().unwrap_or_default(), &operation.query).map_err(bad)?;
-        check(&query, &operation.query, schemas).map_err(bad)?;
         let (headers, mut body) = (request.headers().clone(), Value::Object(Map::new()));
-        if let Some(schema) = &operation.body {
+        if let Some((_, check)) = &operation.body {
             body = json(&headers, request.into_body()).await?;
-            check(&body, schema, schemas).map_err(bad)?;
+            check(&body).map_err(bad)?;
         }
         Ok(Call {
             caller,
@@ -63,28 +60,55 @@ impl Call {
     }
 }
 
-/// The parameters as a JSON object. `schema` says which of them are lists, numbers and booleans.
+/// The parameters as a JSON object. A URL has only texts, so `schema` says which of them are lists, numbers and booleans.
 fn query(text: &str, schema: &Value) -> Result<Value, Wrong> {
-    let mut object = Map::new();
+    let (mut object, known) = (Map::new(), &schema["properties"]);
     for (key, text) in form_urlencoded::parse(text.as_bytes()) {
-        let value = match schema["properties"][&*key]["type"].as_str() {
-            Some("array") => {
-                let list = object
-                    .entry(key)
-                    .or_insert(Value::Array(Vec::new()))
-                    .as_array_mut();
-                list.into_iter().for_each(|list| list.push(Value::from(&*text)));
-                continue;
-            }
-            Some("integer") => text.parse::<i64>().map_or(text.into(), Value::from),
-            Some("boolean") => text.parse::<bool>().map_or(text.into(), Value::from),
-            _ => text.into(),
+        let Some(schema) = known.get(&*key) else {
+            let keys = known.as_object().into_iter().flat_map(Map::keys);
+            let message = format!(
+                "is unknown: the parameters are {}",
+                Value::from_iter(keys.cloned())
+            );
+            return Err(Wrong::new(format!("{key:.64}"), message));
         };
+        if schema["type"] == "array" {
+            let list = object.entry(&*key).or_insert(Value::Array(Vec::new()));
+            let list = list.as_array_mut().expect("it was inserted as a list");
+            let item = parameter(&text, &schema["items"]);
+            list.push(item.map_err(|why| Wrong::new(format!("{key}[{}]", list.len()), why))?);
+            continue;
+        }
+        let value = parameter(&text, schema).map_err(|why| Wrong::new(&*key, why))?;
         if object.insert(key.to_string(), value).is_some() {
             return Err(Wrong::new(key, "is given twice"));
         }
     }
     Ok(object.into())
+}
+
+fn parameter(text: &str, schema: &Value) -> Result<Value, String> {
+    let (value, wanted) = match (schema["type"].as_str(), schema["enum"].as_array()) {
+        (Some("integer"), _) => {
+            let least = schema["minimum"].as_i64().unwrap_or(i64::MIN);
+            let most = schema["maximum"].as_i64().unwrap_or(i64::MAX);
+            let number = text
+                .parse::<i64>()
+                .ok()
+                .filter(|number| (least..=most).contains(number));
+            (
+                number.map(Value::from),
+                format!("a whole number from {least} to {most}"),
+            )
+        }
+        (Some("boolean"), _) => (text.parse::<bool>().ok().map(Value::from), "true or false".into()),
+        (_, Some(words)) => (
+            words.iter().find(|word| *word == text).cloned(),
+            format!("one of {}", schema["enum"]),
+        ),
+        _ => return Ok(text.into()),
+    };
+    value.ok_or_else(|| format!("must be {wanted}, but is '{text:.64}'"))
 }
 
 async fn json(headers: &HeaderMap, body: Body) -> Result<Value, Failure> {

@@ -1,6 +1,6 @@
 //! `fleetctl change`: new values for a task that has not begun.
 
-use fleet_site::protocol::ChangeTask;
+use fleet_site::protocol::{ChangeTask, Question};
 use serde_json::{Map, Value};
 
 use super::asker::Asker;

@@ -2,10 +2,10 @@
 
 use fleet_core::Subject;
 use fleet_core::orders::Command;
-use fleet_site::protocol::{Verb, to_json};
+use fleet_site::protocol::{Verb, from_json, to_json};
 use serde_json::Value;
 
-use super::context::{Context, parse, robot_ids};
+use super::context::{Context, robot_ids};
 use super::ids::hash;
 use super::{alerts, resources, retire, settings};
 use crate::Wrong;
@@ -23,18 +23,18 @@ pub(super) fn command(verb: Verb, json: &Value) -> Command {
 /// Answers if the document is as ordered. Else it gives the node the new document, and refuses for now.
 pub(super) fn act(context: &Context, verb: Verb, caller: &str, json: &Value) -> Result<Value, Refusal> {
     Ok(match verb {
-        Verb::Hold => to_json(&resources::hold(context, caller, parse(json)?)?),
-        Verb::Retire => to_json(&retire::retire(context, caller, &parse(json)?)?),
-        Verb::Acknowledge => to_json(&alerts::acknowledge(context, caller, parse(json)?)?),
-        Verb::Place => to_json(&settings::add_place(context, caller, &parse(json)?)?),
+        Verb::Hold => to_json(&resources::hold(context, caller, from_json(json)?)?),
+        Verb::Retire => to_json(&retire::retire(context, caller, &from_json(json)?)?),
+        Verb::Acknowledge => to_json(&alerts::acknowledge(context, caller, from_json(json)?)?),
+        Verb::Place => to_json(&settings::add_place(context, caller, &from_json(json)?)?),
         _ => return Err(Wrong::new("", "this orchestrator does not know the verb: upgrade it").into()),
     })
 }
 
 /// What a majority has to store beside the document.
 pub(super) fn subjects(verb: Verb, answer: &Value) -> Vec<Subject> {
-    let retired: Option<String> = parse(&answer["robot"]).ok().filter(|_| verb == Verb::Retire);
-    robot_ids(retired.as_slice())
+    let retired = answer["robot"].as_str().filter(|_| verb == Verb::Retire);
+    robot_ids(retired.map(str::to_owned).as_slice())
         .into_iter()
         .map(Subject::Resources)
         .collect()

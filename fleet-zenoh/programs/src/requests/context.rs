@@ -10,7 +10,6 @@ use fleet_site::protocol::{TaskEvent, Verb};
 use fleet_site::traffic::SiteRules;
 use fleet_zenoh::site::shared::disk::{DiskTrouble, DiskWatch};
 use fleet_zenoh::{Answer, FleetId, Handle, Turn};
-use serde::de::DeserializeOwned;
 use serde_json::Value;
 use zenoh::query::Query;
 
@@ -245,8 +244,4 @@ pub(super) fn read(query: &Query) -> Result<Value, Wrong> {
         return Ok(Value::Object(serde_json::Map::new()));
     }
     serde_json::from_slice(&bytes).map_err(|error| Wrong::new("", format_args!("is no JSON: {error}")))
-}
-
-pub(super) fn parse<T: DeserializeOwned>(json: &Value) -> Result<T, Wrong> {
-    T::deserialize(json).map_err(|error| Wrong::new("", error))
 }

@@ -5,14 +5,14 @@ use std::time::{Duration, Instant};
 
 use fleet_core::UtcTime;
 use fleet_core::orders::{Progress, Stage};
-use fleet_site::protocol::{Verb, to_json};
+use fleet_site::protocol::{Verb, from_json, to_json};
 use fleet_zenoh::Answer;
 use serde_json::Value;
 use zenoh::query::Query;
 
 use super::answers::{self, Said};
 use super::audit::reply;
-use super::context::{Context, deadline, parse, wait};
+use super::context::{Context, deadline, wait};
 use super::translate::Given;
 use super::{application, history, traffic};
 use crate::ask::{REPEATED, Refusal};
@@ -200,7 +200,7 @@ impl Open {
     fn note(&self, context: &Context, said: &Said) {
         let (audit, query, given) = (&context.audit_writer, &self.query, &self.given);
         if given.verb == Verb::Floor {
-            if let (None, Ok(order)) = (&said.refusal, parse(&given.json)) {
+            if let (None, Ok(order)) = (&said.refusal, from_json(&given.json)) {
                 history::note_floor(context, query, self.came, &given.caller, &order);
             }
             return traffic::note(context, &given.caller, &given.json, said.refusal.clone());

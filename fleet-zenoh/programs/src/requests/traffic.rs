@@ -3,10 +3,10 @@
 use fleet_core::movement::FloorError;
 use fleet_core::orders::Command;
 use fleet_maps::SiteMap;
-use fleet_site::protocol::{ChangeFloor, Traffic, Verb};
+use fleet_site::protocol::{ChangeFloor, Traffic, Verb, from_json};
 use serde_json::Value;
 
-use super::context::{Context, leads, parse};
+use super::context::{Context, leads};
 use crate::ask::Refusal;
 use crate::{Wrong, names};
 
@@ -39,7 +39,7 @@ pub(super) fn command(context: &Context, caller: &str, question: &ChangeFloor) -
 
 /// Writes the audit.
 pub(super) fn note(context: &Context, caller: &str, question: &Value, refusal: Option<Wrong>) {
-    let outcome = refusal.map_or_else(|| parse(question), Err);
+    let outcome = refusal.map_or_else(|| from_json(question), Err);
     let outcome = outcome.as_ref().map(words).map_err(Wrong::to_string);
     context
         .audit_writer

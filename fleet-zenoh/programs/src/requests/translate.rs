@@ -3,15 +3,15 @@
 use fleet_core::NodeId;
 use fleet_core::orders::{self, Command, Order, Progress, Stage};
 use fleet_site::protocol::{
-    Cancel, ChangeTask, Charge, Clear, ConfirmPose, Drain, Found, Pause, Recover, RefusedTask, Reopen,
-    Submit, Verb,
+    Cancel, ChangeTask, Charge, Clear, ConfirmPose, Drain, Found, Pause, Question, Recover, RefusedTask,
+    Reopen, Submit, Verb, from_json,
 };
 use fleet_site::retirement::Roster;
 use fleet_zenoh::Turn;
 use serde_json::Value;
 use zenoh::query::Query;
 
-use super::context::{Context, PART, parse, read, robot_ids, task_ids};
+use super::context::{Context, PART, read, robot_ids, task_ids};
 use super::ids::{self, FormerId};
 use super::{application, change, loads, pause, resources, submit, traffic};
 use crate::ask::{self, Refusal};
@@ -137,23 +137,23 @@ fn commands(
             return pause::commands(context, verb, caller, Pause::read(json)?, has_id);
         }
         Verb::Drain => drain(context, &Drain::read(json)?)?,
-        Verb::Floor => traffic::command(context, caller, &parse(json)?)?,
+        Verb::Floor => traffic::command(context, caller, &from_json(json)?)?,
         Verb::Change => change::command(context, &ChangeTask::read(json)?)?,
         Verb::Reopen => Command::Reopen(task_ids(&Reopen::read(json)?.tasks)),
         Verb::Clear => loads::clear(&Clear::read(json)?)?,
-        Verb::Unload => loads::unload(context, &parse(json)?)?,
+        Verb::Unload => loads::unload(context, &from_json(json)?)?,
         Verb::Charge => Command::Charge(robot_ids(&Charge::read(json)?.robots)),
         Verb::ConfirmPose => {
             let order = ConfirmPose::read(json)?;
             Command::ConfirmPoses((!order.all).then(|| robot_ids(&order.robots)))
         }
-        Verb::Found => parse(json).map(|Found { .. }| Command::Found)?,
+        Verb::Found => from_json(json).map(|Found { .. }| Command::Found)?,
         Verb::Recover => {
-            let Recover { from, .. } = parse(json)?;
+            let Recover { from, .. } = from_json(json)?;
             let id = names::id(&from).map_err(|error| Wrong::new("from", error))?;
             Command::Recover(NodeId::from_u128(id))
         }
-        Verb::Free => resources::free(parse(json)?)?,
+        Verb::Free => resources::free(from_json(json)?)?,
         _ => application::command(verb, json),
     }])
 }

@@ -317,6 +317,28 @@ fn mistakes_get_their_status_and_name_their_field() {
         ("DELETE", "tasks/a", Value::Null, 405, ""),
         ("GET", "tasks?phase=ready", Value::Null, 400, "phase[0]"),
         ("GET", "tasks?limit=1001", Value::Null, 400, "limit"),
+        ("GET", "tasks?limit=1&limit=2", Value::Null, 400, "limit"),
+        ("GET", "history?newest=1", Value::Null, 400, "newest"),
+        ("GET", "status?colour=red", Value::Null, 400, "colour"),
+        ("PUT", "tasks/a", json!({ "stops": [] }), 400, "stops"),
+        ("POST", "orders/halt", json!([null, [], null, true]), 400, ""),
+        ("POST", "orders/halt", json!({ "al": true }), 400, "al"),
+        (
+            "POST",
+            "orders/submit",
+            json!({ "tasks": [{}] }),
+            400,
+            "tasks[0].stops",
+        ),
+        // These fit their schemas.
+        ("POST", "orders/cancel", json!({ "tasks": [] }), 409, "tasks"),
+        (
+            "POST",
+            "orders/update",
+            json!({ "id": 1, "command": "dance" }),
+            409,
+            "command",
+        ),
         ("GET", "events?after=00000001-1", Value::Null, 409, "after"),
         ("POST", "orders/steal", json!({}), 404, ""),
     ] {

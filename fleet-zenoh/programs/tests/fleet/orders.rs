@@ -222,7 +222,7 @@ fn a_changed_task_is_done_with_its_new_values_and_a_begun_one_is_refused() {
             "{status:?}: {error}"
         );
     };
-    refused(&["change", "t", "note=x"], 2, "note: is unknown");
+    refused(&["change", "t", "note=x"], 2, "note: unknown field");
     refused(&["change", "u", "priority=low"], 1, "there is no task u");
     refused(&["change", "t", "robot=nobody"], 1, "robot: names nobody");
     refused(&["change", "t", "due=2090-01-01T12:00"], 1, "release time");

@@ -5,7 +5,7 @@ use std::time::Duration;
 use fleet_core::sim::{Trouble, Wish};
 use fleet_core::{Drain, RobotId};
 use fleet_live::Names;
-use fleet_site::protocol::{Drained, Pause, Refusals, to_json};
+use fleet_site::protocol::{Drained, Pause, Question, Refusals, to_json};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;

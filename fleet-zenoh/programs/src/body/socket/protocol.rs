@@ -8,6 +8,7 @@ use fleet_core::Invalid;
 use fleet_core::drive::Mode;
 use fleet_core::drive::velocity::Limits;
 use fleet_core::movement::Footprint;
+use fleet_site::protocol::from_json;
 use schemars::{JsonSchema, SchemaGenerator};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -487,17 +488,7 @@ fn no_json(line: &[u8], error: &serde_json::Error) -> BadLine {
 }
 
 fn typed<T: DeserializeOwned>(value: &Value) -> Result<T, BadLine> {
-    serde_path_to_error::deserialize(value).map_err(|error| {
-        let (path, problem) = (error.path().to_string(), error.inner().to_string());
-        let missing = problem
-            .strip_prefix("missing field `")
-            .map(|field| field.trim_end_matches('`'));
-        match (missing, path.as_str()) {
-            (Some(field), ".") => BadLine::new(field, "is missing"),
-            (Some(field), _) => BadLine::new(&format!("{path}.{field}"), "is missing"),
-            (None, _) => BadLine::new(&path, problem),
-        }
-    })
+    from_json(value).map_err(|wrong| BadLine::new(&wrong.field, wrong.message))
 }
 
 /// The beginning of a text that a body has sent.
