@@ -3,7 +3,7 @@
 use std::fmt::{self, Write};
 
 use chardetng::{EncodingDetector, Iso2022JpDetection, Utf8Detection};
-use encoding_rs::{Encoding, UTF_8, UTF_16BE, UTF_16LE};
+use encoding_rs::{Encoding, UTF_8};
 use unicode_normalization::{UnicodeNormalization, is_nfc};
 
 /// The text of a file. Lines end with `\n`, and each accented letter is one character.
@@ -15,7 +15,7 @@ pub struct Text {
     pub guessed: Option<&'static str>,
 }
 
-/// Bytes that are no text, as those of a picture or an archive.
+/// Bytes that are no text, as those of a picture or an archive, or UTF-16 without a byte-order mark.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct NotText {
     /// The line with the first byte that no text has.
@@ -24,7 +24,11 @@ pub struct NotText {
 
 impl fmt::Display for NotText {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "is no text: line {} has a zero byte", self.line)
+        write!(
+            f,
+            "is no text: line {} has a zero byte. If the file is UTF-16, save it as UTF-8",
+            self.line
+        )
     }
 }
 
@@ -33,16 +37,19 @@ impl std::error::Error for NotText {}
 /// Reads `bytes` as text: by their byte-order mark, else as UTF-8, else in the encoding that they most likely have.
 ///
 /// # Errors
-/// If no text has such bytes.
+/// If no text has such bytes, or they are UTF-16 without a byte-order mark.
 pub fn decode(bytes: &[u8]) -> Result<Text, NotText> {
     let marked = Encoding::for_bom(bytes).map(|(encoding, _)| encoding);
-    let sure = marked.or_else(|| unmarked_utf16(bytes));
-    let sure = sure.or_else(|| std::str::from_utf8(bytes).is_ok().then_some(UTF_8));
-    if sure.is_none()
+    let sure = marked.or_else(|| std::str::from_utf8(bytes).is_ok().then_some(UTF_8));
+    if marked.is_none()
         && let Some(at) = bytes.iter().position(|byte| *byte == 0)
     {
-        let line = 1 + bytes[..at].iter().filter(|byte| **byte == b'\n').count();
-        return Err(NotText { line });
+        // Exports pad cells with zero bytes, so UTF-8 may have some. But UTF-16 can pass for UTF-8 too, and has its first one
+        // in the first line or right after its line feed.
+        let line_at = |at: usize| 1 + bytes[..at].iter().filter(|byte| **byte == b'\n').count();
+        if sure.is_none() || line_at(at.saturating_sub(1)) == 1 {
+            return Err(NotText { line: line_at(at) });
+        }
     }
     let encoding = sure.unwrap_or_else(|| guess(bytes));
     let (text, _, _) = encoding.decode(bytes);
@@ -88,26 +95,6 @@ pub fn narrow(text: &str) -> String {
     text.chars().map(narrow).collect()
 }
 
-/// UTF-16 without a mark: in what people write in Latin letters, every other byte is zero.
-fn unmarked_utf16(bytes: &[u8]) -> Option<&'static Encoding> {
-    let head = &bytes[..bytes.len().min(256)];
-    let zeros = |from: usize| {
-        head.iter()
-            .skip(from)
-            .step_by(2)
-            .filter(|byte| **byte == 0)
-            .count()
-    };
-    let (even, odd) = (zeros(0), zeros(1));
-    let most = head.len() / 4;
-    match (even, odd) {
-        _ if head.len() < 4 => None,
-        (0, odd) if odd > most => Some(UTF_16LE),
-        (even, 0) if even > most => Some(UTF_16BE),
-        _ => None,
-    }
-}
-
 fn guess(bytes: &[u8]) -> &'static Encoding {
     let mut detector = EncodingDetector::new(Iso2022JpDetection::Deny);
     detector.feed(bytes, true);
@@ -132,8 +119,6 @@ mod tests {
             ([b"\xef\xbb\xbf", text.as_bytes()].concat(), None),
             (utf16(b"\xff\xfe", u16::to_le_bytes), None),
             (utf16(b"\xfe\xff", u16::to_be_bytes), None),
-            (utf16(b"", u16::to_le_bytes), None),
-            (utf16(b"", u16::to_be_bytes), None),
             (b"id,note\na,T\xdcR 3\n".to_vec(), Some("windows-1252")),
             (b"id,note\r\na,T\xdcR 3\r\n".to_vec(), Some("windows-1252")),
             (text.replace('\n', "\r").into_bytes(), None),
@@ -149,6 +134,20 @@ mod tests {
                 "{bytes:?}"
             );
         }
+    }
+
+    #[test]
+    fn utf16_without_a_mark_is_refused_but_a_padded_cell_is_not() {
+        for text in ["7", "id,x\na,1\n", "id,note\na,TÜR 3\n", "Задачи\nid,x\n"] {
+            for order in [u16::to_le_bytes, u16::to_be_bytes] {
+                let bytes = Vec::from_iter(text.encode_utf16().flat_map(order));
+                assert!(
+                    decode(&bytes).unwrap_err().to_string().contains("UTF-16"),
+                    "{text}"
+                );
+            }
+        }
+        assert_eq!(decode(b"id,x\na\0,1\n").unwrap().text, "id,x\na\0,1\n");
     }
 
     #[test]

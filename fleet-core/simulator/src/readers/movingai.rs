@@ -14,9 +14,8 @@ const MOST_TASKS: usize = 200_000;
 
 /// The map in `bytes`, from the file called `name`.
 pub(crate) fn parse_map(name: &str, bytes: &[u8]) -> Result<GridMap, ReadError> {
-    let text = fleet_files::text::decode(bytes);
-    let bytes = text.as_ref().map_or(bytes, |text| text.text.as_bytes());
-    GridMap::parse_bytes(bytes).map_err(|error| broken(name, &error))
+    let source = Source::new(name.to_owned(), bytes.to_vec())?;
+    GridMap::parse(&source.text).map_err(|error| broken(name, &error))
 }
 
 /// Display of a map's error begins with its line, which a [`ReadError`] names before.

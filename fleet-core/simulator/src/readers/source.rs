@@ -37,7 +37,7 @@ impl Source {
             }),
             Err(error) => Err(Origin::file(&name)
                 .line(error.line)
-                .wrong("is no text: there is a zero byte")),
+                .wrong("is no text: there is a zero byte. If the file is UTF-16, save it as UTF-8")),
         }
     }
 
