@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::fmt::Display;
 
+use calamine::Dimensions;
 use unicode_normalization::UnicodeNormalization;
 
 /// Filled cells on all sheets at most.
@@ -120,6 +121,11 @@ impl Sheet {
             is_hidden,
             ..Sheet::default()
         }
+    }
+
+    pub(super) fn merge(&mut self, areas: &[Dimensions]) {
+        self.merged
+            .extend(areas.iter().map(|area| (area.start, area.end)));
     }
 
     fn row_from(&self, row: u32) -> Option<u32> {
