@@ -36,6 +36,7 @@ impl Image {
     pub(super) fn decode(bytes: &[u8]) -> Result<Self, String> {
         let found = match bytes {
             _ if bytes.starts_with(PNG) => return png(bytes),
+            [b'P', b'2' | b'3', ..] if is_picture(bytes) => return netpbm(&without_comments(bytes)),
             _ if is_picture(bytes) => return netpbm(bytes),
             [0xff, 0xd8, ..] => "a JPEG picture",
             [b'B', b'M', ..] => "a BMP picture",
@@ -115,6 +116,13 @@ fn png(bytes: &[u8]) -> Result<Image, String> {
     };
     let decoder = PngDecoder::with_limits(Cursor::new(bytes), Limits::default()).map_err(damaged)?;
     Image::read(decoder, |sample| (sample >> 8) as u8, damaged)
+}
+
+/// People put comments anywhere in a plain PGM, but the decoder allows them only in the header.
+fn without_comments(text: &[u8]) -> Vec<u8> {
+    let lines = text.split(|byte| matches!(byte, b'\r' | b'\n'));
+    let lines = lines.filter_map(|line| line.split(|byte| *byte == b'#').next());
+    Vec::from_iter(lines).join(&b'\n')
 }
 
 fn netpbm(bytes: &[u8]) -> Result<Image, String> {

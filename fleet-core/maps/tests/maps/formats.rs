@@ -73,7 +73,7 @@ fn all_kinds_of_pictures_give_the_same_cells() {
 }
 
 #[test]
-fn a_pgm_header_may_end_with_cr_lf() {
+fn line_ends_and_comments_do_not_change_a_pgm() {
     let yaml = text("hall.yaml");
     let hash = |picture: &[u8]| {
         read(&[("map", yaml.as_bytes()), ("hall.pgm", picture)])
@@ -82,6 +82,7 @@ fn a_pgm_header_may_end_with_cr_lf() {
     };
     let clean = hash(b"P5\n3 1\n255\n\xfe\xfe\x00");
     assert_eq!(hash(b"P5\r\n3 1\r\n255\r\n\xfe\xfe\x00"), clean);
+    assert_eq!(hash(b"P2\n3 1\n255 # white\n# a row\n254 254 0"), clean);
 }
 
 #[test]
