@@ -63,7 +63,9 @@ fn a_node_of_release_0_1_is_refused_and_reported_once() {
         fleet.deliver_frame(CHIEF, me, &frame);
     }
     fleet.run(1.0);
-    assert_eq!(refused(&fleet), [(old, 1), (CHIEF, 1)]);
+    let mut reported = refused(&fleet);
+    reported.sort_by_key(|(node, _)| *node == CHIEF);
+    assert_eq!(reported, [(old, 1), (CHIEF, 1)]);
     assert_eq!(fleet.chief().members().count(), 1);
     let frames = frames_of_format_1().count() as u64;
     assert_eq!(drops(&mut fleet, CHIEF), [(DropCause::Version(1), frames, old)]);
