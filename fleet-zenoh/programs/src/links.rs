@@ -2,7 +2,7 @@
 
 use fleet_site::protocol::{Link, to_json};
 use fleet_zenoh::link::LinkReport;
-pub(crate) use fleet_zenoh::site::links::{Following, Neighbours};
+pub(crate) use fleet_zenoh::site::links::Neighbours;
 pub(crate) use fleet_zenoh::site::shared::session::open;
 use serde_json::Value;
 use zenoh::{Session, Wait};
