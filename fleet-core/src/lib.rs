@@ -253,11 +253,6 @@ pub use travel::{Euclidean, Travel};
 pub use uuid;
 pub use waiting::{Obstacle, Unfit, Waiting};
 
-/// The model checks copy states all the time, and with the system's allocator that is a third of their work.
-#[cfg(test)]
-#[global_allocator]
-static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
-
 /// Compiles the examples of these pages as tests.
 #[cfg(doctest)]
 #[doc = include_str!("../../README.md")]

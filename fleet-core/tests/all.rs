@@ -1,4 +1,4 @@
-//! All tests of this crate, as one program: each further program would have to be linked, and would run after the others.
+//! The tests of `fleet-core`, but for its model checks, as one program: each further program would have to be linked, and would run after the others.
 
 mod allocators;
 mod alone;
@@ -12,9 +12,10 @@ mod clocks;
 mod common;
 mod computing;
 mod consensus;
-mod consensus_model;
 mod domain;
 mod drive;
+#[path = "shared/effort.rs"]
+mod effort;
 mod energy;
 mod exchange;
 mod formats;
@@ -26,7 +27,6 @@ mod ledger;
 #[path = "shared/left_out.rs"]
 mod left_out;
 mod loads;
-mod model;
 mod movement;
 mod network;
 mod node;
@@ -64,6 +64,8 @@ mod turn;
 mod urgency;
 mod wire;
 
-/// The model checks copy states all the time, and with the system's allocator that is a third of their work.
+const PLANTED_SEEDS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/planted-seeds.txt");
+
+/// Simulations allocate all the time, and are slower with the system's allocator.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;

@@ -7,6 +7,7 @@ use fleet_core::allocate::search::{
 };
 use proptest::prelude::*;
 
+use crate::effort::tenth;
 use crate::routes::case;
 
 fn all() -> Vec<Box<dyn Allocator>> {
@@ -23,7 +24,7 @@ fn all() -> Vec<Box<dyn Allocator>> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(200) })]
+    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(tenth(200)) })]
 
     #[test]
     fn all_keep_the_rules_and_cost_what_they_say(case in case(8), rounds in 0..100_u64) {

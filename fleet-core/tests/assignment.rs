@@ -3,6 +3,8 @@
 use fleet_core::allocate::assignment;
 use proptest::prelude::*;
 
+use crate::effort::tenth;
+
 /// The most rows that can be assigned, and the least that they cost.
 fn best(costs: &[Vec<f64>], row: usize, taken: &mut Vec<bool>) -> (usize, f64) {
     let Some(own) = costs.get(row) else {
@@ -41,7 +43,7 @@ fn table() -> impl Strategy<Value = Vec<Vec<f64>>> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(1_000) })]
+    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(tenth(1_000)) })]
 
     #[test]
     fn nothing_is_better(costs in table()) {
@@ -60,7 +62,7 @@ proptest! {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(100) })]
+    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(tenth(100)) })]
 
     /// Too many rows to try all, and a sum that is known: `a[row] + b[column]` and no more at the diagonal, more elsewhere.
     #[test]

@@ -14,6 +14,7 @@ use proptest::prelude::*;
 
 use crate::common;
 use crate::common::{NOW, Traits, objective, robot, spec, task};
+use crate::effort::tenth;
 
 /// An auction as its documentation tells it.
 #[derive(Default)]
@@ -97,7 +98,7 @@ fn step() -> impl Strategy<Value = Step> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(6_000) })]
+    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(tenth(6_000)) })]
 
     #[test]
     fn an_auction_is_its_model(
@@ -320,7 +321,7 @@ fn is_complete(plan: &Plan, problem: &Problem) -> Result<(), TestCaseError> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(3_000) })]
+    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(tenth(3_000)) })]
 
     /// Bidding again only for what an award changed gives what bidding again for everything gives; every task is
     /// in one schedule or left out for a reason; the same problem has the same plan.
@@ -361,7 +362,7 @@ fn least_travel(robots: &[Place], tasks: &[Place]) -> f64 {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(1_000) })]
+    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(tenth(1_000)) })]
 
     #[test]
     fn minisum_costs_at_most_twice_the_optimum(
@@ -411,7 +412,7 @@ impl Travel for Torn {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(500) })]
+    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(tenth(500)) })]
 
     #[test]
     fn lengths_that_are_no_number_are_no_way(

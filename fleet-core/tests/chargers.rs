@@ -13,6 +13,8 @@ use fleet_core::{
     TaskSpec, Time,
 };
 
+use crate::effort::pick;
+
 const NEAR: Place = Place::at(1.5, 1.5);
 const FAR: Place = Place::at(13.5, 1.5);
 
@@ -138,7 +140,7 @@ fn set(sim: &mut Sim, values: &[(Layer, &str, f64)]) -> Result<(), String> {
 
 #[test]
 fn no_robot_runs_empty_in_the_queue_of_a_charger_that_gives_a_fifth_more_than_all_use() {
-    for case in cases() {
+    for case in cases().take(pick(1, 6)) {
         let (mut sim, mut stays) = (hall(case, &[NEAR], &[0.26; 8], 104.0, &[]), Stays::default());
         stays.until(6_000, &mut sim);
         assert!(none_is_empty(&sim), "{case:?}: {stays:?}");
@@ -176,7 +178,10 @@ fn no_charge_is_cut_short_while_all_can_wait() {
 
 #[test]
 fn a_battery_that_stops_below_full_leaves_the_charger_says_so_and_works() {
-    for (case, limit) in cases().flat_map(|case| [(case, 0.8), (case, 0.6)]) {
+    for (case, limit) in cases()
+        .take(pick(2, 6))
+        .flat_map(|case| [(case, 0.8), (case, 0.6)])
+    {
         let (mut sim, mut stays) = (hall(case, &[NEAR], &[0.15, 0.2], 0.0, &[60]), Stays::default());
         for robot in [0, 1] {
             sim.limit_battery(id(robot), limit).unwrap();
@@ -198,7 +203,7 @@ fn a_battery_that_stops_below_full_leaves_the_charger_says_so_and_works() {
 
 #[test]
 fn robots_leave_a_dead_charger_for_another_and_name_it() {
-    for case in cases() {
+    for case in cases().take(pick(1, 6)) {
         let (mut sim, mut stays) = (hall(case, &[NEAR, FAR], &[0.26; 8], 104.0, &[]), Stays::default());
         sim.break_charger(NEAR, Time::ZERO, Time::NEVER);
         stays.until(6_000, &mut sim);

@@ -1,6 +1,6 @@
 //! Allocation by consensus: what it comes to, on any network that gets messages through, and on one that loses them.
 
-pub(crate) mod greedy;
+mod greedy;
 mod hearsay;
 mod passing;
 mod team;
@@ -12,6 +12,8 @@ use fleet_core::{Objective, Robot, Task, TaskId, UtcTime};
 use proptest::prelude::*;
 
 use team::{Shape, Team};
+
+use crate::effort::tenth;
 
 /// Robots and tasks at places of a square of 100 m, now and then the same ones; some tasks more urgent than others.
 fn instances() -> impl Strategy<Value = (Vec<Robot>, Vec<Task>)> {
@@ -46,7 +48,7 @@ fn shapes() -> impl Strategy<Value = Shape> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(10_000))]
+    #![proptest_config(ProptestConfig::with_cases(tenth(10_000)))]
 
     /// Where prices only rise as a plan grows, and nothing is lost, all come to what one auctioneer would have come to.
     #[test]

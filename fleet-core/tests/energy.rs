@@ -11,6 +11,7 @@ use fleet_core::{
     RobotSpec, Scheduling, Stop, Strategy, Task, TaskId, TaskSpec, Time, UtcTime,
 };
 
+use crate::effort::is_long;
 use crate::planted::search;
 
 const SMALL: Scale = Scale {
@@ -249,6 +250,9 @@ fn a_robot_sets_out_shortly_before_a_release_and_works_and_charges_until_then() 
 fn storms_put_safety_checks_and_batteries_to_the_test() {
     let mut coverage = Coverage::default();
     for seed in 0..30 {
+        if !is_long() && COVERED_ENERGY.iter().all(|name| coverage.of(name) >= 3) {
+            break;
+        }
         let verdict = run_storm(&Storm::draw(seed, SMALL).with_resources());
         assert_eq!(verdict.violation, None, "seed {seed}");
         coverage.add(&verdict.coverage);

@@ -6,6 +6,7 @@ use fleet_core::allocate::search::{
 };
 use proptest::prelude::*;
 
+use crate::effort::tenth;
 use crate::routes::{Case, case};
 
 /// With three times the robots: every third is alike.
@@ -24,7 +25,7 @@ fn exchange(model: &Model, plan: Option<&Solution>, rounds: u64) -> Solution {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(200) })]
+    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(tenth(200)) })]
 
     #[test]
     fn many_robots_keep_all_rules_and_never_get_worse(case in case(10), rounds in 0..2_000_u64, near in any::<bool>()) {

@@ -11,6 +11,7 @@ use fleet_core::{Load, Objective, Place, Robot, RobotId, RobotSpec, Stop, Task, 
 use proptest::prelude::*;
 
 use crate::common::{NOW, Traits, objective, robot, spec, task};
+use crate::effort::tenth;
 
 /// A delay that is nobody's: times are rounded.
 const NEGLIGIBLE: Duration = Duration::from_millis(1);
@@ -86,7 +87,7 @@ fn load_fits(problem: &Problem, schedule: &Schedule, capacity: &Load) -> bool {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(1_000) })]
+    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(tenth(1_000)) })]
 
     #[test]
     fn a_better_plan_is_whole_and_lawful(problem in problem(), stay in prop::sample::select(vec![0.0, 5.0]), seed in any::<u64>()) {

@@ -5,6 +5,7 @@ use fleet_core::planted::Bug;
 use fleet_core::sim::trial::run_storm;
 use fleet_core::sim::{Scale, Storm};
 
+use crate::effort::pick;
 use crate::planted::search;
 
 fn storm(seed: u64, strategy: Strategy) -> Storm {
@@ -20,7 +21,7 @@ fn storm(seed: u64, strategy: Strategy) -> Storm {
 #[test]
 fn storms_with_loads_break_no_promise() {
     for strategy in [Strategy::Centralized, Strategy::Distributed, Strategy::Hybrid] {
-        for seed in 0..10 {
+        for seed in 0..pick(1, 10) {
             assert_eq!(
                 run_storm(&storm(seed, strategy)).violation,
                 None,

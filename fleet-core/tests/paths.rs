@@ -8,6 +8,8 @@ use fleet_core::travel::GridMap;
 use rand::rngs::Xoshiro256PlusPlus as Random;
 use rand::{RngExt, SeedableRng};
 
+use crate::effort::pick;
+
 const SPACINGS: [Spacing; 3] = [Spacing::Gaps, Spacing::Following, Spacing::Rings];
 const HEADINGS: [Heading; 4] = [Heading::East, Heading::North, Heading::West, Heading::South];
 
@@ -207,7 +209,7 @@ fn the_checker_finds_each_kind_of_fault() {
 #[test]
 fn moves_never_conflict_whatever_robots_do() {
     let mut driven = 0;
-    for seed in 0..90 {
+    for seed in 0..pick(18, 90) {
         let random = &mut Random::seed_from_u64(seed);
         let roadmap = match seed / 6 % 3 {
             0 => drawn_grid(random, 0.4),
@@ -258,7 +260,8 @@ fn moves_never_conflict_whatever_robots_do() {
 #[test]
 fn all_arrive_if_the_core_has_a_free_vertex() {
     let mut tried = 0;
-    for seed in 0..120 {
+    let seeds = pick(30, 120);
+    for seed in 0..seeds {
         let random = &mut Random::seed_from_u64(seed);
         let roadmap = drawn_grid(random, 0.4);
         let all = 0..roadmap.vertex_count() as u32;
@@ -293,7 +296,7 @@ fn all_arrive_if_the_core_has_a_free_vertex() {
             "seed {seed}: {robots:?}"
         );
     }
-    assert!(tried > 60, "only {tried} maps had a core");
+    assert!(tried > seeds / 2, "only {tried} maps had a core");
 }
 
 #[test]

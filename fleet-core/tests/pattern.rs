@@ -8,7 +8,8 @@ use fleet_core::pattern::{LinkBudget, Pattern};
 use fleet_core::sim::{Arrivals, Faults, Happening, Observer, Setup, Sim};
 use fleet_core::travel::Euclidean;
 use fleet_core::{
-    Config, Event, NodeId, Place, Robot, RobotId, RobotSpec, Stop, Task, TaskId, TaskSpec, Time, wire,
+    Config, Event, Mode, Node, NodeId, Place, Robot, RobotId, RobotSpec, Stop, Task, TaskId, TaskSpec, Time,
+    wire,
 };
 use proptest::prelude::*;
 
@@ -239,4 +240,44 @@ fn over_tcp_an_outage_lasts_until_the_nodes_are_connected_again() {
         };
         assert_eq!(link.over_tcp(), link);
     }
+}
+
+#[test]
+fn a_robot_waits_for_as_long_as_its_link_asks_for() {
+    let robot = Robot::new(RobotSpec::new(RobotId::from_u128(1), Place::at(0.0, 0.0))).unwrap();
+    let config = Config::new(NodeId::from_u128(100));
+    let mut node = Node::robot(config.clone(), robot, 1).unwrap();
+    let worse = LinkBudget {
+        loss: 0.4,
+        ..LinkBudget::UPLINK
+    };
+    node.follow_link(&worse).unwrap();
+    let followed = node.config().clone();
+    assert!(followed.degrade > config.degrade * 3, "{:?}", followed.degrade);
+    assert_eq!(
+        (followed.suspicion, followed.lease),
+        (config.suspicion, config.lease)
+    );
+    let mut mode_at = |time: Duration| {
+        node.handle_timeout(Time::ZERO + time, &mut Euclidean);
+        node.mode()
+    };
+    let patience = config.suspicion + followed.degrade;
+    assert_eq!(mode_at(Duration::ZERO), Some(Mode::Centralized));
+    assert_eq!(
+        mode_at(patience - Duration::from_millis(1)),
+        Some(Mode::Centralized)
+    );
+    assert_ne!(mode_at(patience), Some(Mode::Centralized));
+    node.follow_link(&LinkBudget::LOCAL).unwrap();
+    let least = |settings: &Config| (settings.degrade, settings.restore);
+    assert!(
+        least(node.config()) >= least(&config),
+        "{:?}",
+        node.config().degrade
+    );
+    node.follow_link(&worse).unwrap();
+    let senseless = LinkBudget { loss: 0.6, ..worse };
+    assert!(node.follow_link(&senseless).is_err());
+    assert_eq!(*node.config(), followed);
 }

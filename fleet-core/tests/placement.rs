@@ -9,6 +9,8 @@ use rand::rngs::Xoshiro256PlusPlus;
 use rand::seq::SliceRandom;
 use rand::{RngExt, SeedableRng};
 
+use crate::effort::pick;
+
 /// The machine of each instance, and whether the instance is reduced.
 type Hosts = Vec<Option<(usize, bool)>>;
 /// Microseconds and links between two machines.
@@ -261,7 +263,7 @@ impl<'a> Checker<'a> {
 #[test]
 fn small_placements_equal_brute_force() {
     let mut obstacles = BTreeSet::new();
-    for seed in 0..200 {
+    for seed in 0..pick(60, 200) {
         let (robots, components) = [(1, 7), (2, 4), (3, 3)][seed as usize % 3];
         let site = random_site(seed, robots, components);
         let placement = solve(&site).unwrap();

@@ -12,6 +12,8 @@ use fleet_core::{
 use rand::rngs::Xoshiro256PlusPlus;
 use rand::{RngExt, SeedableRng};
 
+use crate::effort::pick;
+
 const CHIEF: NodeId = NodeId::from_u128(100);
 
 fn configs() -> [Config; 4] {
@@ -117,7 +119,7 @@ fn finish(sim: &mut Sim, seen: &mut Seen) -> (f64, Vec<RobotId>) {
 fn a_robot_that_says_it_is_twenty_times_as_slow_does_not_hold_the_fleet_up() {
     let slow = Arc::new(PriceList::new().with_slowness(20.0).unwrap());
     for config in configs() {
-        for (seed, tasks) in [(1, 40), (2, 40), (3, 40), (4, 100)] {
+        for (seed, tasks) in [(1, 40), (2, 40), (3, 40), (4, 100)].into_iter().take(pick(1, 4)) {
             let without = finish(
                 &mut Sim::new(drawn(&config, seed, 4, tasks)).unwrap(),
                 &mut Seen::default(),

@@ -15,6 +15,7 @@ use proptest::prelude::*;
 use proptest::sample::Index;
 
 use crate::common::{NOW, Traits, objective, robot, task};
+use crate::effort::tenth;
 
 #[derive(Clone, Debug)]
 enum Event {
@@ -251,7 +252,7 @@ fn world(objective: Objective, group: usize) -> World {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(400) })]
+    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(tenth(400)) })]
 
     #[test]
     fn whatever_happens_nothing_is_lost(

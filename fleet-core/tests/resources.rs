@@ -16,6 +16,7 @@ use fleet_core::{
     ReportError, Robot, RobotSpec, Scheduling, Stop, Strategy, Task, TaskId, TaskSpec, Time, Turn, UtcTime,
 };
 
+use crate::effort::pick;
 use crate::planted::search;
 use crate::testbed::{Frame, Script, Testbed};
 
@@ -445,10 +446,7 @@ fn entries_keep_their_recorded_format() {
     site.written.retain(|line| line.starts_with("entry"));
     site.written.sort();
     site.written.dedup();
-    let recorded = std::fs::read_to_string(concat!(
-        env!("CARGO_MANIFEST_DIR"),
-        "/tests/formats/resources-1.txt"
-    ));
+    let recorded = std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/formats/resources-1.txt"));
     assert_eq!(site.written, recorded.unwrap().lines().collect::<Vec<_>>());
 }
 
@@ -462,7 +460,7 @@ fn storms_keep_the_promises() {
     // In 494, a robot keeps winning back a task that the plan takes from it.
     // In 2261, a witness restarts before it has stored a task, and another one fails for good.
     // In the last two, the plan wants to move a task to a robot that may not use a resource on the way.
-    for seed in (0..10).chain([494, 2261, 395, 1035]) {
+    for seed in (0..pick(2, 10)).chain([494, 2261, 395, 1035]) {
         assert_eq!(
             run_storm(&Storm::draw(seed, scale).with_resources()).violation,
             None,

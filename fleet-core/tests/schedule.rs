@@ -14,6 +14,7 @@ use crate::common;
 use crate::common::{
     NOW, Oracle, OracleTask, Traits, agree, at, close, job, objective, robot, same_terms, schedule, task,
 };
+use crate::effort::tenth;
 
 /// A schedule and its oracle, filled by best insertions.
 #[derive(Clone)]
@@ -175,7 +176,7 @@ fn run(pair: &mut Pair, op: Op) -> Result<(), TestCaseError> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(15_000) })]
+    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(tenth(15_000)) })]
 
     /// The best insertion is the cheapest allowed one of all gaps, costs what the schedule then costs more, and
     /// happens when it says; and no life of a schedule makes its times differ from a walk along it.
@@ -364,7 +365,7 @@ fn extreme_scheme() -> impl Strategy<Value = Scheme> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(15_000) })]
+    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(tenth(15_000)) })]
 
     /// Nothing that the types admit makes a schedule panic, and no price is anything but a number.
     #[test]

@@ -4,10 +4,11 @@ use fleet_core::Load;
 use fleet_core::allocate::search::{Model, Robot, Search, Solution, Stop, Task, Ways, Weights};
 use proptest::prelude::*;
 
+use crate::effort::tenth;
 use crate::routes::{Case, Routes, case};
 
 proptest! {
-    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(400) })]
+    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(tenth(400)) })]
 
     #[test]
     fn small_problems_are_solved_to_the_optimum(case in case(4)) {
@@ -71,7 +72,7 @@ proptest! {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(200) })]
+    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(tenth(200)) })]
 
     #[test]
     fn what_is_fixed_stays_where_it_is(case in case(8), some in any::<u8>()) {
@@ -97,7 +98,7 @@ fn used(solution: &Solution) -> usize {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(300) })]
+    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(tenth(300)) })]
 
     #[test]
     fn fewer_robots_keep_all_rules_and_leave_out_no_more(case in case(10), some in any::<u16>(), rounds in 0..600_u64) {
@@ -175,7 +176,7 @@ fn as_few_robots_as_can_carry_it_all_are_enough() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(200) })]
+    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(tenth(200)) })]
 
     #[test]
     fn a_lenient_search_ends_with_nothing_worse(case in case(8), rounds in 0..400_u64) {

@@ -7,6 +7,7 @@ use fleet_core::allocate::search::{
 };
 use proptest::prelude::*;
 
+use crate::effort::tenth;
 use crate::routes::{Case, case};
 
 /// Robots whose charge lasts for some tasks, and chargers at some of the places.
@@ -26,7 +27,7 @@ fn charged(tasks: usize) -> impl Strategy<Value = Case> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(300) })]
+    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(tenth(300)) })]
 
     #[test]
     fn nobody_runs_out_of_charge_or_takes_a_dock_that_is_taken(case in charged(8), rounds in 0..400_u64) {

@@ -8,6 +8,8 @@ use proptest::prelude::*;
 use proptest::strategy::ValueTree;
 use proptest::test_runner::TestRunner;
 
+use crate::effort::tenth;
+
 /// Robots and tasks on a square; tasks of one stop.
 #[derive(Clone, Debug)]
 struct Case {
@@ -169,7 +171,7 @@ fn case(tasks: usize, robots: usize) -> impl Strategy<Value = Case> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(300) })]
+    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(tenth(300)) })]
 
     #[test]
     fn all_allocators_keep_order_and_teams_together(case in case(10, 4)) {
@@ -223,7 +225,7 @@ proptest! {
 fn small_problems_with_order_and_teams_are_solved_to_the_optimum() {
     let mut runner = TestRunner::deterministic();
     let mut above = Vec::new();
-    for _ in 0..500 {
+    for _ in 0..tenth(500) {
         let case = case(4, 2).new_tree(&mut runner).unwrap().current();
         let solution = case.solve(5_000);
         let cost = case

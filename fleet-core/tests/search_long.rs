@@ -7,6 +7,7 @@ use fleet_core::allocate::search::{
 use rand::rngs::Xoshiro256PlusPlus;
 use rand::{Rng, SeedableRng};
 
+use crate::effort::pick;
 use crate::routes::Case;
 
 /// The same points for the same seed, spread over a square of a kilometre.
@@ -174,7 +175,7 @@ fn restrict(case: &mut Case, rule: u64) {
 
 #[test]
 fn long_routes_keep_every_kind_of_rule_and_cost_what_they_say() {
-    for rule in 0..12 {
+    for rule in (0..12).step_by(pick(4, 1)) {
         let mut case = tour(scattered(280, rule), returning());
         case.robots.push(Robot::new(1));
         restrict(&mut case, rule);

@@ -6,6 +6,7 @@ use fleet_core::allocate::search::{
 };
 use proptest::prelude::*;
 
+use crate::effort::tenth;
 use crate::routes::{Case, case};
 
 /// What it costs more that this robot does a task too, at best; `None` if it cannot.
@@ -37,7 +38,7 @@ fn cheapest(case: &Case, plan: &Solution, robot: usize, task: u32) -> Option<f64
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(400) })]
+    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(tenth(400)) })]
 
     #[test]
     fn reasons_are_true(case in case(6), rounds in 0..200_u64) {

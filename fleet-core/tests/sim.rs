@@ -29,7 +29,9 @@ use fleet_core::{Scheduling, Strategy};
 
 use trace::Trace;
 
-/// Seeds of a usual test run, for each scale.
+use crate::effort::pick;
+
+/// Seeds of a long test run, for each scale.
 const SEEDS: [(Scale, u64); 8] = [
     (Scale::SMALL, 80),
     (
@@ -143,7 +145,10 @@ fn every_seed_of(run: fn(Scale, u64), scale: Scale, seeds: u64) {
     if let Some(seed) = number("FLEET_SEED") {
         return run(scale, seed);
     }
-    let (next, seeds) = (AtomicU64::new(0), number("FLEET_SEEDS").unwrap_or(seeds));
+    let (next, seeds) = (
+        AtomicU64::new(0),
+        number("FLEET_SEEDS").unwrap_or(pick(seeds.div_ceil(10), seeds)),
+    );
     let failures = Mutex::new(Vec::new());
     let work = || {
         loop {

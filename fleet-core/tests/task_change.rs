@@ -9,6 +9,8 @@ use fleet_core::{
     ChangeId, Event, NodeId, Phase, Priority, RobotId, Strategy, Task, TaskChange, TaskId, Time, UtcTime,
 };
 
+use crate::effort::pick;
+
 /// Each change sets a later `due` than those before it. So `due` tells which values a robot has.
 const FIRST_DUE: i64 = 4_000_000_000_000_000;
 
@@ -131,7 +133,7 @@ fn a_confirmed_change_holds_in_storms() {
         (Strategy::Distributed, None),
         (Strategy::Hybrid, Some(3)),
     ];
-    for (strategy, invited) in fleets {
+    for (strategy, invited) in fleets.into_iter().take(pick(1, 3)) {
         let (mut done, mut refused) = (0, 0);
         for seed in 0..seeds {
             let scale = Scale {

@@ -237,7 +237,7 @@ fn settings_that_a_file_leaves_out_have_their_defaults() {
 #[cfg(not(feature = "tracing"))]
 #[test]
 fn a_driver_tells_what_happens_at_its_node() {
-    crate::left_out::say("it needs `--features fleet-core/tracing`");
+    crate::left_out::say("it needs `--features fleet-core-tests/tracing`");
 }
 
 #[cfg(feature = "tracing")]

@@ -18,6 +18,7 @@ use crate::common;
 use crate::common::{
     NOW, Oracle, OracleTask, Traits, agree, at, first, job, objective, robot, schedule, spec, task,
 };
+use crate::effort::{pick, tenth};
 
 /// A robot that takes tasks as they come, and the tasks that it has.
 struct Online {
@@ -167,7 +168,7 @@ enum Op {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(8_000) })]
+    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(tenth(8_000)) })]
 
     /// L1, for tasks that come one after another while the robot works.
     #[test]
@@ -340,11 +341,16 @@ fn raising_brings_forward(name: &str, objective: Objective) {
 /// Those with due times are tasks that others overtake within the due time, which L1 allows.
 #[test]
 fn more_urgency_means_an_earlier_start() {
-    raising_brings_forward("minisum", Objective::minisum());
-    raising_brings_forward("minimax", Objective::minimax());
-    raising_brings_forward("miniave", Objective::miniave());
-    raising_brings_forward("punctual", Objective::punctual());
-    raising_brings_forward("balanced", Objective::balanced());
+    let objectives = [
+        ("balanced", Objective::balanced()),
+        ("minisum", Objective::minisum()),
+        ("minimax", Objective::minimax()),
+        ("miniave", Objective::miniave()),
+        ("punctual", Objective::punctual()),
+    ];
+    for (name, objective) in objectives.into_iter().take(pick(1, 5)) {
+        raising_brings_forward(name, objective);
+    }
 }
 
 /// The test above can fail: without haste, ways alone decide where an urgent task goes.
@@ -467,7 +473,7 @@ fn pressed() -> impl Strategy<Value = (u128, f64, Objective, u64)> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(48) })]
+    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(tenth(48)) })]
 
     /// Whatever comes later, a low task begins by the bound that its scheme states.
     #[test]
@@ -502,7 +508,7 @@ fn scheme() -> impl Strategy<Value = Scheme> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(4_000) })]
+    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(tenth(4_000)) })]
 
     #[test]
     fn the_order_of_two_tasks_never_changes(

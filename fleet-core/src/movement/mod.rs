@@ -114,5 +114,6 @@ pub use rules::Rules;
 pub use view::{FloorView, Holder};
 pub use walls::{Ground, Walls};
 
-#[cfg(test)]
-mod model;
+#[cfg(feature = "planted")]
+#[doc(hidden)]
+pub mod model;

@@ -135,5 +135,6 @@ pub struct Node {
     loans: Loans,
 }
 
-#[cfg(test)]
-mod model;
+#[cfg(feature = "planted")]
+#[doc(hidden)]
+pub mod model;

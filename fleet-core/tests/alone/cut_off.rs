@@ -11,6 +11,7 @@ use fleet_core::{
 use fleet_core::{TaskId, Time};
 
 use super::rig::{Both, Seen, config, id, place, setup, submit, task_at};
+use crate::effort::pick;
 
 /// Who has worked on each task, and when first.
 #[derive(Default)]
@@ -132,8 +133,9 @@ fn done_with_short_radios(seed: u64, returns: bool) -> usize {
 
 #[test]
 fn robots_that_drive_out_of_reach_come_back_and_the_work_in_reach_goes_on() {
-    let done =
-        Vec::from_iter((0..3).map(|seed| [false, true].map(|returns| done_with_short_radios(seed, returns))));
+    let done = Vec::from_iter(
+        (0..pick(1, 3)).map(|seed| [false, true].map(|returns| done_with_short_radios(seed, returns))),
+    );
     println!("{done:?}");
     assert!(done.iter().all(|[_, returning]| *returning >= 20), "{done:?}");
     assert!(done.iter().any(|[staying, _]| *staying < 15), "{done:?}");

@@ -1,11 +1,14 @@
 //! Storms in fleets that replace their witnesses. `.ci/release` runs thousands.
 
 use fleet_core::Strategy;
-use fleet_core::planted::{Bug, plant};
+use fleet_core::planted::Bug;
 use fleet_core::sim::halts::HaltStorm;
 use fleet_core::sim::movement::FloorStorm;
 use fleet_core::sim::trial::{COVERED_SUCCESSION, Case, Coverage};
 use fleet_core::sim::{Astray, Scale, Storm};
+
+use crate::effort::pick;
+use crate::planted_search::search;
 
 fn scale(seed: u64) -> Scale {
     Scale {
@@ -27,7 +30,7 @@ fn the_promises_hold_while_witnesses_are_replaced() {
     let is_covered = |coverage: &Coverage| COVERED_SUCCESSION.iter().all(|name| coverage.of(name) > 0);
     for seed in 0..60 {
         // One storm in ten chooses a former witness again.
-        if seed >= 12 && is_covered(&coverage) {
+        if seed >= pick(3, 12) && is_covered(&coverage) {
             break;
         }
         let halts = HaltStorm::draw(seed, scale(seed)).replacing_witnesses();
@@ -47,17 +50,16 @@ fn the_promises_hold_while_witnesses_are_replaced() {
 #[test]
 fn the_planted_bugs_are_found() {
     for bug in Bug::OF_SUCCESSION {
-        plant(Some(*bug));
-        let broken = (0..300).find_map(|seed| match bug {
-            Bug::NoHandover => {
-                HaltStorm::draw(seed, scale(seed))
-                    .replacing_witnesses()
-                    .run(&mut ())
-                    .violation
-            }
-            _ => of_tasks(seed).run(&mut ()).violation,
-        });
-        plant(None);
-        assert!(broken.is_some(), "{bug:?}");
+        search(
+            *bug,
+            &["W1", "W2", "C1", "H1", "H2", "H3", "S1", "S2", "S3", "S4", "L8"],
+            |seed| {
+                let halts = || HaltStorm::draw(seed, scale(seed)).replacing_witnesses();
+                match bug {
+                    Bug::NoHandover => halts().run(&mut ()).violation,
+                    _ => of_tasks(seed).run(&mut ()).violation,
+                }
+            },
+        );
     }
 }

@@ -10,6 +10,7 @@ use fleet_core::{
 };
 
 use super::rig::{Both, Fleet, Seen, config, id, place, setup, submit, task, task_at};
+use crate::effort::pick;
 
 #[test]
 fn running_robots_take_the_places_of_witnesses_that_go_one_at_a_time() {
@@ -351,15 +352,21 @@ fn a_fleet_starts_whose_witnesses_hear_each_other_only_through_one() {
     assert!(fleet.does_task(5, 1));
 }
 
-/// Returns the tasks that fifty robots do in `minutes`, while a new one replaces the oldest each minute.
-fn work_of_changing_fleet(config: Config, minutes: u128) -> usize {
+/// Returns the tasks that `robots` do in `minutes`, while a new one replaces the oldest each minute.
+fn work_of_changing_fleet(config: Config, robots: u128, minutes: u128) -> usize {
     let has_servers = !config.witnesses.contains(&id(1));
-    let mut setup = setup(config, 50 + minutes, std::iter::empty());
+    let mut setup = setup(config, robots + minutes, std::iter::empty());
     let tasks = (1..=400 * minutes).map(task).collect();
-    setup.arrivals = Arrivals::Pool { open: 100, tasks };
+    setup.arrivals = Arrivals::Pool {
+        open: 2 * robots as usize,
+        tasks,
+    };
     for k in 1..=minutes {
         let (minute, memory) = (Duration::from_secs(60 * k as u64), true);
-        for (node, at, restart) in [(50 + k, Time::ZERO, Some(minute)), (k, Time::ZERO + minute, None)] {
+        for (node, at, restart) in [
+            (robots + k, Time::ZERO, Some(minute)),
+            (k, Time::ZERO + minute, None),
+        ] {
             let what = Trouble::Crash { restart, memory };
             setup.mishaps.push(Mishap {
                 node: id(node),
@@ -386,8 +393,9 @@ fn work_of_changing_fleet(config: Config, minutes: u128) -> usize {
 }
 
 #[test]
-fn fifty_robots_of_which_one_is_replaced_each_minute_work_as_with_servers() {
+fn robots_of_which_one_is_replaced_each_minute_work_as_with_servers() {
     let minutes = std::env::var("FLEET_MINUTES").map_or(4, |minutes| minutes.parse().unwrap());
+    let robots = pick(8, 50);
     for strategy in [Strategy::Centralized, Strategy::Distributed] {
         let alone = Config { strategy, ..config() };
         let witnesses = [101, 102, 103].map(|k| id(k * 1_000)).into();
@@ -395,7 +403,7 @@ fn fifty_robots_of_which_one_is_replaced_each_minute_work_as_with_servers() {
             witnesses,
             ..alone.clone()
         };
-        let [alone, served] = [alone, served].map(|config| work_of_changing_fleet(config, minutes));
+        let [alone, served] = [alone, served].map(|config| work_of_changing_fleet(config, robots, minutes));
         println!("{strategy:?}: {alone} tasks without servers, {served} with");
         assert!(alone * 10 >= served * 9, "{strategy:?}: {alone} and {served}");
     }

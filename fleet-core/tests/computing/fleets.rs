@@ -11,6 +11,7 @@ use fleet_core::{
 };
 
 use super::{Costly, order, place};
+use crate::effort::pick;
 
 const ROBOTS: u128 = 20;
 const ORDERS: u128 = 240;
@@ -83,8 +84,9 @@ impl Observer for Watch {
 
 #[test]
 fn on_slow_cores_each_strategy_delivers_nearly_as_much_and_loses_nobody() {
-    for strategy in [Strategy::Centralized, Strategy::Hybrid, Strategy::Distributed] {
-        for has_servers in [true, false] {
+    let strategies = [Strategy::Centralized, Strategy::Hybrid, Strategy::Distributed];
+    for strategy in strategies.into_iter().take(pick(1, 3)) {
+        for has_servers in [true, false].into_iter().take(pick(1, 2)) {
             let [free, slow] = [0.0, 10.0].map(|slowness| {
                 let (mut sim, mut watch) = (burst(strategy, has_servers, slowness), Watch::default());
                 sim.run(Time::from_secs(200), &mut watch);

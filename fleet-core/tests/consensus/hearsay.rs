@@ -11,6 +11,7 @@ use proptest::option;
 use proptest::prelude::*;
 
 use super::team;
+use crate::effort::tenth;
 
 const LIMIT: usize = 4;
 const TASKS: u128 = 8;
@@ -128,7 +129,7 @@ fn what_is_claimed_stays_so_until_another_claim_is_told() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(5_000))]
+    #![proptest_config(ProptestConfig::with_cases(tenth(5_000)))]
 
     #[test]
     fn only_how_it_stands_counts(

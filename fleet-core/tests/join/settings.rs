@@ -7,7 +7,7 @@ use fleet_core::output::Outside;
 use fleet_core::planted::{Bug, plant};
 use fleet_core::{Config, Event, Node, NodeId, Place};
 
-use crate::join::site::{CHIEF, Site, config, robot, task_id};
+use crate::join::site::{Site, config, robot, task_id};
 
 fn lease(seconds: u64) -> LeaseTerms {
     LeaseTerms::new(Duration::from_secs(seconds), 0.001).unwrap()

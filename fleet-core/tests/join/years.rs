@@ -13,6 +13,7 @@ use rand::rngs::SmallRng;
 use rand::{RngExt, SeedableRng};
 
 use super::site::{Site, config, task_id};
+use crate::effort::pick;
 
 const KEEP: f64 = 10.0;
 const REMEMBER: f64 = 64.0;
@@ -521,5 +522,6 @@ fn drawn_year(seed: u64) -> bool {
 
 #[test]
 fn in_drawn_years_no_task_is_lost_or_comes_back_and_nothing_fills_up() {
-    assert!((0..12).filter(|seed| drawn_year(*seed)).count() >= 8);
+    let years = pick(3, 12);
+    assert!((0..years).filter(|seed| drawn_year(*seed)).count() as u64 >= 2 * years / 3);
 }

@@ -3,6 +3,7 @@
 use fleet_core::journal::{Journal, MemoryStorage};
 use proptest::prelude::*;
 
+use crate::effort::tenth;
 use crate::journal::{Memory, open};
 
 /// Something that happens to a journal.
@@ -129,7 +130,7 @@ impl Model {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(2_000))]
+    #![proptest_config(ProptestConfig::with_cases(tenth(2_000)))]
     #[test]
     fn nothing_durable_is_lost_and_nothing_is_invented(steps in prop::collection::vec(step(), 0..60)) {
         let mut model = Model::new();

@@ -3,6 +3,7 @@
 use fleet_core::ledger::Phase;
 use fleet_core::{Epoch, UtcTime};
 
+use crate::effort::pick;
 use crate::ledger::fleet::{Fleet, Traffic, id, millis, robot, rules, secs, task, witness};
 
 /// Witnesses with the same `n` tasks.
@@ -55,7 +56,7 @@ fn catch_up(n: usize, d: usize) -> Traffic {
 /// records and 8 messages for one of 2,000 tasks, 13 and 4 each for many.
 #[test]
 fn catching_up_costs_as_much_as_there_is_to_catch_up_with() {
-    for n in [16, 100, 2_000] {
+    for n in [16, 100, pick(400, 2_000)] {
         for d in [1, 2, 4, 16, 64, 256] {
             if d <= n {
                 let Traffic {

@@ -9,6 +9,7 @@ use fleet_core::planted::{Bug, plant};
 use fleet_core::{Epoch, Time};
 use proptest::prelude::*;
 
+use crate::effort::tenth;
 use crate::ledger::fleet::{UTC, id, rules, task, witness};
 
 const N: usize = 3;
@@ -228,7 +229,7 @@ fn steps() -> impl Strategy<Value = Vec<(u64, Step)>> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(512))]
+    #![proptest_config(ProptestConfig::with_cases(tenth(512)))]
 
     #[test]
     fn whoever_may_act_is_guarded_by_a_majority(clocks in clocks(), steps in steps()) {

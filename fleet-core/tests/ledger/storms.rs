@@ -6,6 +6,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use fleet_core::ledger::Phase;
 use fleet_core::planted::{Bug, plant};
 
+use crate::effort::pick;
 use crate::ledger::fleet::{Conditions, Fleet, id, millis, rules, secs, task};
 
 const TASKS: usize = 4;
@@ -92,11 +93,15 @@ fn calm(fleet: &mut Fleet, seed: u64) {
 #[test]
 fn one_owner_and_one_end_in_every_storm() {
     let mut ends = [0; 3];
-    for seed in 0..600 {
+    let seeds = pick(120, 600);
+    for seed in 0..seeds {
         let some = storm(seed);
         (0..3).for_each(|k| ends[k] += some[k]);
     }
-    assert!(ends.iter().all(|count| *count > 200), "hardly a storm: {ends:?}");
+    assert!(
+        ends.iter().all(|count| *count as u64 > seeds / 3),
+        "hardly a storm: {ends:?}"
+    );
 }
 
 /// The checks find known mistakes.

@@ -245,7 +245,8 @@ fn a_robot_goes_to_another_charger_when_the_nearest_is_taken() {
         .unwrap();
     }
     let (chargers, mut charges) = (setup.config.chargers.clone(), Charges::default());
-    wait(&mut controlled(setup, rules()), 60, &mut charges);
+    let mut sim = controlled(setup, rules());
+    while sim.step(Time::from_secs(60), &mut charges) {}
     assert_eq!(Vec::from_iter(charges.0.into_values()), chargers);
 }
 
@@ -345,7 +346,7 @@ fn the_table_keeps_its_recorded_format() {
     let entries: Vec<String> = entries
         .map(|entry| format!("table {}", hex(entry.value())))
         .collect();
-    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/formats/floor-run.txt");
+    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/formats/floor-run.txt");
     assert_eq!(
         entries,
         Vec::from_iter(std::fs::read_to_string(path).unwrap().lines())

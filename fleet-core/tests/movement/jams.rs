@@ -14,6 +14,8 @@ use fleet_core::{
 use rand::rngs::Xoshiro256PlusPlus as Random;
 use rand::{RngExt, SeedableRng};
 
+use crate::effort::pick;
+
 /// A robot's vertex, and its goal unless it is idle.
 type Trip = (u32, Option<u32>);
 
@@ -179,7 +181,7 @@ fn judge_all(seeds: Range<u64>) {
 
 #[test]
 fn robots_arrive_if_any_moves_get_them_there_and_else_stand_and_say_so() {
-    judge_all(0..100);
+    judge_all(0..pick(20, 100));
 }
 
 #[test]

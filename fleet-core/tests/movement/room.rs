@@ -12,6 +12,8 @@ use fleet_core::{
     TaskId, TaskSpec, Time, Waiting,
 };
 
+use crate::effort::pick;
+
 type Spot = (f64, f64);
 
 const OPEN: [&str; 7] = ["............"; 7];
@@ -395,7 +397,7 @@ fn walkers_of_two_sizes_that_state_their_pose_error_deliver_among_people() {
 }
 
 #[test]
-fn an_hour_of_twenty_robots_with_stated_noise_raises_no_doubt() {
+fn twenty_robots_with_stated_noise_raise_no_doubt() {
     let row = ".".repeat(40);
     let mut hall = Hall::new(&[row.as_str(); 30]);
     let spot = |k: usize| (3.5 + 8.0 * (k % 5) as f64, 3.5 + 7.0 * (k / 5 % 4) as f64);
@@ -403,13 +405,14 @@ fn an_hour_of_twenty_robots_with_stated_noise_raises_no_doubt() {
         // Two readings can differ by a metre, which would be doubted if the error were not stated.
         hall = hall.robot(spot(k), sized(0.3).with_pose_error(0.55).unwrap(), &[]);
     }
-    for k in 0..360 {
+    let minutes = pick(10, 60);
+    for k in 0..6 * minutes {
         hall = hall.task(delivery(spot(7 * k), spot(7 * k + 1 + k % 6)), None);
         hall.tasks[k].0 = Duration::from_secs(10 * k as u64);
     }
     let mut sim = hall.start();
     sim.set_bodies(braking().with_pose_noise(0.55).unwrap());
-    while sim.step(Time::from_secs(3600), &mut ()) {
+    while sim.step(Time::from_secs(60 * minutes as u64), &mut ()) {
         assert!(
             (0..20).all(|k| sim.standstill(id(k)) != Some(Standstill::DoubtedPose)),
             "{:?}",

@@ -10,6 +10,8 @@ use fleet_core::{
     Task, TaskId, TaskSpec, Time, UtcTime,
 };
 
+use crate::effort::is_left_to_long_run;
+
 const TASK: TaskId = TaskId::from_u128(0);
 
 fn cell(x: u128, y: u128) -> Place {
@@ -208,6 +210,9 @@ fn a_full_station_does_not_get_all_robots() {
 
 #[test]
 fn a_full_passage_does_not_get_all_robots() {
+    if is_left_to_long_run() {
+        return;
+    }
     let ends = |k: u128| [cell(10 + k % 2, 2 + k % 5), cell(20 + k % 3, 2 + k / 3 % 5)];
     let there_or_back = |k: u128| {
         if k % 4 < 2 {

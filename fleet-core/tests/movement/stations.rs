@@ -9,6 +9,8 @@ use fleet_core::{
     Config, Load, NodeId, Place, Point, Robot, RobotId, RobotSpec, Stop, Task, TaskId, TaskSpec, Time,
 };
 
+use crate::effort::pick;
+
 const RADII: [f64; 5] = [0.25, 0.25, 0.25, 0.45, 0.45];
 /// The columns and rows of the lattice, and the metres between them.
 const LATTICE: (usize, usize, f64) = (16, 11, 1.1);
@@ -129,7 +131,7 @@ fn longest_wait(rules: Rules, seed: u64) -> Duration {
 #[test]
 fn no_robot_waits_so_long_that_a_person_is_called() {
     let rules = rules();
-    for seed in 0..12 {
+    for seed in 0..pick(2, 12) {
         let longest = longest_wait(rules.clone(), seed);
         assert!(longest < Duration::from_secs(30), "seed {seed}: {longest:?}");
     }

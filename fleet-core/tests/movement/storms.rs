@@ -5,6 +5,7 @@ use fleet_core::planted::Bug;
 use fleet_core::sim::movement::FloorStorm;
 use fleet_core::sim::{Fingerprint, Scale, Violation};
 
+use crate::effort::pick;
 use crate::planted::search;
 
 const SMALL: Scale = Scale {
@@ -20,7 +21,7 @@ fn storm(seed: u64) -> Option<Violation> {
 #[test]
 fn no_strategy_breaks_a_promise() {
     for strategy in [Strategy::Centralized, Strategy::Distributed, Strategy::Hybrid] {
-        for seed in 0..12 {
+        for seed in 0..pick(2, 12) {
             let scale = Scale {
                 strategy,
                 among_robots: seed % 3 == 0,
@@ -38,7 +39,7 @@ fn in_hall(seed: u64) -> Option<Violation> {
 
 #[test]
 fn robots_of_three_sizes_keep_apart_on_open_floor() {
-    for seed in 0..12 {
+    for seed in 0..pick(3, 12) {
         assert_eq!(in_hall(seed), None, "seed {seed}");
     }
 }
@@ -49,7 +50,7 @@ fn with_walkers(seed: u64) -> Option<Violation> {
 
 #[test]
 fn walkers_that_fall_and_lose_their_place_keep_apart_and_work_only_at_their_stops() {
-    for seed in 0..12 {
+    for seed in 0..pick(2, 12) {
         assert_eq!(with_walkers(seed), None, "seed {seed}");
     }
 }

@@ -6,6 +6,7 @@ use fleet_core::sim::trial::run_storm;
 use fleet_core::sim::{Scale, Storm};
 use fleet_core::{Config, Scheduling, Strategy, wire};
 
+use crate::effort::pick;
 use crate::node::distributed::choosing;
 use crate::node::fleet::{CHIEF, Fleet, Order, robot, robot_id, task};
 use crate::node::hybrid::each_done_once;
@@ -49,7 +50,7 @@ fn no_budget_is_so_small_that_it_costs_a_lease() {
 
 #[test]
 fn storms_break_no_promise_of_robots_with_a_budget() {
-    for (seed, strategy) in (0..12).zip(
+    for (seed, strategy) in (0..pick(3, 12)).zip(
         [Strategy::Centralized, Strategy::Distributed, Strategy::Hybrid]
             .into_iter()
             .cycle(),

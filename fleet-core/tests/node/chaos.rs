@@ -5,6 +5,7 @@ use fleet_core::{Assurance, Report, wire};
 use rand::rngs::Xoshiro256PlusPlus;
 use rand::{RngExt, SeedableRng};
 
+use crate::effort::pick;
 use crate::node::fleet::{CHIEF, Fleet, robot, robot_id, task};
 
 const ROBOTS: u128 = 3;
@@ -115,7 +116,7 @@ impl Chaos {
 
 #[test]
 fn messages_heard_again_at_any_time_give_no_second_permit() {
-    for seed in 0..300 {
+    for seed in 0..pick(30, 300) {
         let mut chaos = Chaos::new(seed);
         assert_eq!(task(1, 0.0).assurance, Assurance::Exclusive);
         for _ in 0..STEPS {
@@ -133,7 +134,7 @@ fn messages_heard_again_at_any_time_give_no_second_permit() {
 
 #[test]
 fn when_all_is_calm_again_every_task_ends() {
-    for seed in 0..100 {
+    for seed in 0..pick(10, 100) {
         let mut chaos = Chaos::new(seed);
         (0..STEPS).for_each(|_| chaos.step());
         chaos.fleet.heal();
@@ -153,7 +154,7 @@ fn when_all_is_calm_again_every_task_ends() {
 
 #[test]
 fn damaged_frames_are_survived() {
-    for seed in 0..100 {
+    for seed in 0..pick(10, 100) {
         let mut chaos = Chaos::new(seed);
         for _ in 0..STEPS {
             chaos.step();

@@ -9,7 +9,7 @@ use fleet_core::{
     Strategy, TaskId, TaskSpec, Waiting,
 };
 
-use crate::node::fleet::{CHIEF, Fleet, robot, robot_id, task, task_id};
+use crate::node::fleet::{Fleet, robot, robot_id, task, task_id};
 use crate::node::witnesses::{settings, witness};
 use crate::wire::golden::bytes;
 

@@ -334,16 +334,7 @@ fn a_robot_answers_many_questions_about_its_place_with_few_reports() {
     site.enter(IN_DOOR);
     site.run(1);
     site.of_bodies.clear();
-    let question = [
-        fleet_core::wire::VERSION,
-        super::BODIES,
-        1,
-        1,
-        0xa0,
-        0x96,
-        0x80,
-        1,
-    ];
+    let question = [fleet_core::wire::VERSION, BODIES, 1, 1, 0xa0, 0x96, 0x80, 1];
     for _ in 0..50 {
         let robot = site.nodes.get_mut(&id(1)).unwrap();
         robot.handle_frame(site.now, id(101), &question, &mut Euclidean);
@@ -366,11 +357,8 @@ fn entries_about_bodies_keep_their_recorded_format() {
     site.of_bodies.retain(|line| line.starts_with("entry"));
     site.of_bodies.sort();
     site.of_bodies.dedup();
-    let recorded = std::fs::read_to_string(concat!(
-        env!("CARGO_MANIFEST_DIR"),
-        "/tests/formats/presence-1.txt"
-    ))
-    .unwrap();
+    let recorded =
+        std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/formats/presence-1.txt")).unwrap();
     assert_eq!(site.of_bodies, recorded.lines().collect::<Vec<_>>());
 }
 

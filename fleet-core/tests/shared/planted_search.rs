@@ -1,4 +1,4 @@
-//! The search for a storm that finds a planted bug. Each crate that uses it has a `tests/planted-seeds.txt`.
+//! The search for a storm that finds a planted bug. Each test program that uses it names its `PLANTED_SEEDS`.
 
 use fleet_core::planted::{Bug, plant};
 use fleet_core::sim::Violation;
@@ -8,7 +8,7 @@ const BUDGET: u64 = 1_000;
 
 /// The seeds of `planted-seeds.txt` for this bug. The file is read at run time, so a new line compiles nothing.
 fn found_before(bug: Bug) -> Vec<u64> {
-    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/planted-seeds.txt");
+    let path = crate::PLANTED_SEEDS;
     let text = std::fs::read_to_string(path).expect(path);
     let lines = text.lines().filter_map(|line| line.split_once(' '));
     let seeds = lines.filter(|(name, _)| *name == bug.name());

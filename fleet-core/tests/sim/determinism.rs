@@ -5,6 +5,7 @@ use std::process::Command;
 
 use fleet_core::sim::{Fingerprint, Scale, Sim, Storm};
 
+use crate::effort::pick;
 use crate::sim::number;
 
 /// What a child process is told to run.
@@ -23,15 +24,16 @@ fn fingerprint(seed: u64) -> u64 {
 
 #[test]
 fn a_run_repeats_itself() {
-    for seed in 0..5 {
+    for seed in 0..pick(1, 5) {
         assert_eq!(fingerprint(seed), fingerprint(seed), "seed {seed}");
     }
 }
 
 #[test]
 fn other_seeds_give_other_runs() {
-    let all: BTreeSet<u64> = (0..20).map(fingerprint).collect();
-    assert_eq!(all.len(), 20);
+    let seeds = pick(3, 20);
+    let all: BTreeSet<u64> = (0..seeds).map(fingerprint).collect();
+    assert_eq!(all.len() as u64, seeds);
 }
 
 #[test]

@@ -10,6 +10,8 @@ use fleet_core::{Task, TaskId, TaskSpec, Time, UtcTime};
 use rand::rngs::Xoshiro256PlusPlus;
 use rand::{RngExt, SeedableRng};
 
+use crate::effort::pick;
+
 /// Counts the bytes of all frames, once for each receiver.
 struct Bytes(usize);
 
@@ -73,7 +75,10 @@ fn run(strategy: Strategy, scheduling: Scheduling, size: u128, each: u128) -> Ou
 
 #[test]
 fn twice_as_many_robots_need_hardly_more_bytes_for_a_task() {
-    for strategy in [Strategy::Distributed, Strategy::Hybrid] {
+    for strategy in [Strategy::Distributed, Strategy::Hybrid]
+        .into_iter()
+        .take(pick(1, 2))
+    {
         let [small, large] =
             [70, 140].map(|size| run(strategy, Scheduling::default(), size, 5).bytes_per_task);
         assert!(
@@ -86,7 +91,8 @@ fn twice_as_many_robots_need_hardly_more_bytes_for_a_task() {
 #[test]
 fn fleets_follow_a_plan_that_is_searched_in_steps() {
     // Bidders get their first tasks before there is a plan.
-    for (scheduling, most) in [(Scheduling::PlanBased, 1.0), (Scheduling::AuctionBased, 1.03)] {
+    let cases = [(Scheduling::PlanBased, 1.0), (Scheduling::AuctionBased, 1.03)];
+    for (scheduling, most) in cases.into_iter().take(pick(1, 2)) {
         let route = run(Strategy::Centralized, scheduling, 100, 10).route;
         assert!(route < most, "{scheduling:?}: {route}");
     }

@@ -14,6 +14,8 @@ use fleet_core::{
 use rand::rngs::Xoshiro256PlusPlus;
 use rand::{RngExt, SeedableRng};
 
+use crate::effort::pick;
+
 const HOUR: u64 = 3_600;
 /// How long a task takes once its robot is there.
 const WORK: Duration = Duration::from_secs(20);
@@ -134,8 +136,10 @@ fn nothing_is_lost_or_done_twice_while_the_strategy_changes_every_half_minute() 
         at: Time::from_secs(30 * k),
         what: Wish::Strategy(strategies[k as usize % 3]),
     };
-    storm.commands = (1..HOUR / 30).map(switch).collect();
-    let (sim, mut work) = run(&storm, Time::from_secs(HOUR + 600), "switching");
+    let length = pick(HOUR / 12, HOUR);
+    storm.tasks.retain(|(at, _)| at.as_secs() < length);
+    storm.commands = (1..length / 30).map(switch).collect();
+    let (sim, mut work) = run(&storm, Time::from_secs(length + 600), "switching");
     work.promises.finish(&sim);
     assert_eq!(work.promises.violation(), None);
     let all: BTreeSet<TaskId> = storm.tasks.iter().map(|(_, task)| task.id()).collect();
@@ -182,8 +186,11 @@ fn done(seed: u64, strategy: Strategy, killed: Option<Time>) -> usize {
 /// itself costs.
 #[test]
 fn an_hour_brings_as_much_though_the_leader_is_killed() {
-    for strategy in [Strategy::Distributed, Strategy::Hybrid, Strategy::Centralized] {
-        for seed in 0..3 {
+    for strategy in [Strategy::Distributed, Strategy::Hybrid, Strategy::Centralized]
+        .into_iter()
+        .skip(pick(2, 0))
+    {
+        for seed in 0..pick(1, 3) {
             let mut random = Xoshiro256PlusPlus::seed_from_u64(seed ^ 0x1ead);
             let killed = Time::from_micros(random.random_range(60_000_000..HOUR * 1_000_000 * 9 / 10));
             let (whole, without) = (done(seed, strategy, None), done(seed, strategy, Some(killed)));

@@ -14,13 +14,15 @@ use fleet_core::{
 use rand::rngs::Xoshiro256PlusPlus;
 use rand::{RngExt, SeedableRng};
 
+use crate::effort::pick;
+
 /// The shortest and the longest time that a frame takes here.
 const DELAYS: (Duration, Duration) = (Duration::from_millis(2), Duration::from_millis(50));
 
 fn seeds() -> u64 {
     match std::env::var("FLEET_TIMING") {
         Ok(how) if how == "full" => 1_000,
-        _ => 200,
+        _ => pick(20, 200),
     }
 }
 

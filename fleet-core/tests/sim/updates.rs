@@ -3,32 +3,25 @@
 use fleet_core::sim::trial::Coverage;
 use fleet_core::sim::updates::{COVERED, storm};
 
-/// What happened in the storms of these seeds, none of which may break a promise.
-fn unbroken(seeds: &[u64]) -> Coverage {
-    let mut all = Coverage::default();
-    for seed in seeds {
-        let (violation, coverage) = storm(*seed);
-        assert!(violation.is_none(), "seed {seed}: {violation:?}");
-        all.add(&coverage);
-    }
-    all
+use crate::effort::is_long;
+
+/// What happened in the storm of this seed, which may break no promise.
+fn unbroken(seed: u64) -> Coverage {
+    let (violation, coverage) = storm(seed);
+    assert!(violation.is_none(), "seed {seed}: {violation:?}");
+    coverage
 }
 
 #[test]
 fn rollouts_keep_their_promises() {
     // In 1734, all robots choose for themselves from the start.
-    let seeds: Vec<u64> = (0..220).chain([1734]).collect();
-    let mut all = Coverage::default();
-    // On one thread, this test would outlast all others.
-    std::thread::scope(|scope| {
-        let threads: Vec<_> = seeds
-            .chunks(56)
-            .map(|some| scope.spawn(|| unbroken(some)))
-            .collect();
-        for thread in threads {
-            all.add(&thread.join().expect("no promise is broken"));
+    let mut all = unbroken(1734);
+    for seed in 0..220 {
+        if !is_long() && COVERED.iter().all(|name| all.of(name) > 0) {
+            break;
         }
-    });
+        all.add(&unbroken(seed));
+    }
     assert_eq!(COVERED.iter().find(|name| all.of(name) == 0), None);
 }
 

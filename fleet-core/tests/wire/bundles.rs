@@ -7,6 +7,8 @@ use proptest::option;
 use proptest::prelude::*;
 use proptest::sample::Index;
 
+use crate::effort::tenth;
+
 const LIMIT: usize = 4;
 const ROBOT: RobotId = RobotId::from_u128(1);
 
@@ -107,7 +109,7 @@ fn a_start_without_bids_takes_back_those_of_the_one_before() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(10_000))]
+    #![proptest_config(ProptestConfig::with_cases(tenth(10_000)))]
 
     #[test]
     fn whatever_comes_a_bundle_stays_one(all in vec(news(), 0..12)) {

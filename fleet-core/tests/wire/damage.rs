@@ -7,6 +7,7 @@ use fleet_core::wire::{VERSION, decode, encode};
 use fleet_core::{Bid, Robot, RobotSpec, Task};
 use proptest::prelude::*;
 
+use crate::effort::tenth;
 use crate::wire::between::entry;
 use crate::wire::messages::message;
 
@@ -124,7 +125,7 @@ proptest! {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(32))]
+    #![proptest_config(ProptestConfig::with_cases(tenth(32)))]
 
     #[test]
     fn every_truncation_is_an_error(message in message()) {

@@ -121,6 +121,6 @@ fn record() {
     // One type a line, so that people can compare two formats.
     let lines = types.map(|(name, format)| format!("{name:?}: {}", serde_json::to_string(&format).unwrap()));
     let text = format!("{{\n{}\n}}\n", lines.collect::<Vec<_>>().join(",\n"));
-    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/formats/new.json");
+    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/formats/new.json");
     fs::write(path, text).unwrap();
 }

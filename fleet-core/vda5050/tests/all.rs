@@ -15,3 +15,5 @@ mod schemas;
 mod site;
 mod storms;
 mod work;
+
+const PLANTED_SEEDS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/planted-seeds.txt");

@@ -55,7 +55,7 @@ impl Link {
     }
 
     /// Forgets how many bytes were sent, which would make equal states of the model checker differ.
-    #[cfg(test)]
+    #[cfg(feature = "planted")]
     pub(crate) fn forget_traffic(&mut self) {
         self.limiter = Limiter::default();
     }

@@ -23,32 +23,32 @@ const WATCHED: &str = "cart";
 const TASK: TaskId = TaskId::from_u128(1);
 
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Frame {
-    pub(super) from: Index,
-    pub(super) to: Index,
-    pub(super) bytes: Arc<[u8]>,
+pub struct Frame {
+    pub from: Index,
+    pub to: Index,
+    pub bytes: Arc<[u8]>,
 }
 
 /// What the promises are about, at one node.
 #[derive(Clone, Default, Hash)]
-pub(super) struct View {
-    pub(super) lost_disks: u32,
-    pub(super) version: u64,
-    pub(super) text: String,
+pub struct View {
+    pub lost_disks: u32,
+    pub version: u64,
+    pub text: String,
     /// The letter of the last write, once that has ended.
-    pub(super) outcome: Option<(char, Outcome)>,
+    pub outcome: Option<(char, Outcome)>,
     /// The real time at which the robot asked for the resource, unless it has released it.
-    pub(super) asked: Option<u64>,
+    pub asked: Option<u64>,
     /// The number and the epoch of the slot that the robot may use now.
-    pub(super) permit: Option<(u32, u64)>,
+    pub permit: Option<(u32, u64)>,
     /// The hash of the task that the witness has, and whether it is accepted.
-    pub(super) task: Option<(u64, bool)>,
+    pub task: Option<(u64, bool)>,
     /// The node's witnesses. Only in a world with a succession.
-    pub(super) witnesses: Option<Quorum>,
+    pub witnesses: Option<Quorum>,
 }
 
 #[derive(Clone)]
-pub(super) struct Machine {
+pub struct Machine {
     index: Index,
     node: Node,
     /// Real time, in seconds.
@@ -57,11 +57,11 @@ pub(super) struct Machine {
     /// The hash of what a restart makes of the journal. Journals that differ only in their order count as one.
     memory: u64,
     write: Option<(char, WriteId)>,
-    pub(super) view: View,
+    pub view: View,
 }
 
 impl Machine {
-    pub(super) fn new(index: Index, world: &World) -> Self {
+    pub fn new(index: Index, world: &World) -> Self {
         Machine {
             index,
             node: start(index, 1, &[], world),
@@ -74,12 +74,12 @@ impl Machine {
     }
 
     /// Machines with the same fingerprint behave the same.
-    pub(super) fn fingerprint(&self) -> u64 {
+    pub fn fingerprint(&self) -> u64 {
         hash(&(&self.node, self.seconds, self.memory, self.write, &self.view))
     }
 
     /// Returns the frames that the node sends in answer.
-    pub(super) fn receive(&mut self, frame: &Frame, world: &World) -> Vec<Frame> {
+    pub fn receive(&mut self, frame: &Frame, world: &World) -> Vec<Frame> {
         let now = world.clock(self.index, self.seconds);
         self.node
             .handle_frame(now, id(frame.from), &frame.bytes, &mut Euclidean);
@@ -87,7 +87,7 @@ impl Machine {
     }
 
     /// Returns the frames that the node sends because of `input`.
-    pub(super) fn take(&mut self, input: Input, world: &World) -> Vec<Frame> {
+    pub fn take(&mut self, input: Input, world: &World) -> Vec<Frame> {
         if let Input::Wait(seconds) = input {
             self.seconds += seconds;
         }
@@ -193,7 +193,7 @@ fn start(index: Index, boot: u32, journal: &[Vec<u8>], world: &World) -> Node {
     node
 }
 
-pub(super) fn hash(value: &impl Hash) -> u64 {
+pub fn hash(value: &impl Hash) -> u64 {
     let mut hasher = DefaultHasher::new();
     value.hash(&mut hasher);
     hasher.finish()

@@ -1,16 +1,9 @@
-//! Model checks of the store, of the leases of resources, of tasks with one id, and of the succession of witnesses:
-//! whole nodes, in every order of events in small worlds.
-//!
-//! A frame that a world carries may arrive at any later moment, any number of times, or never. Between any two frames,
-//! a world may take the next step of one of its scripts: a command, a restart, the loss of a disk, or time that passes.
-//! With `FLEET_MODEL=full` there are larger worlds too.
+//! What the model checks in `tests/models` need of a node's inside: a machine that runs one, and the content of frames.
 
-mod contents;
-mod documents;
-mod leases;
+mod content;
 mod machine;
-mod search;
-mod sets;
-mod succession;
-mod transitions;
 mod world;
+
+pub use content::{Claim, Content, Round};
+pub use machine::{Frame, Machine, View, hash};
+pub use world::{Carries, Index, Input, LEASE, Step, World, id};

@@ -2,27 +2,24 @@
 
 use std::time::Duration;
 
+use super::content::Content;
 use crate::config::Config;
 use crate::ids::NodeId;
 use crate::ledger::LeaseTerms;
-use crate::message::{Between, Message};
-use crate::node::witnesses::succession::{self, SuccessionMessage};
 use crate::place::Place;
-use crate::resource::{self, Kind, Resource};
-use crate::store::{self, StoreMessage};
+use crate::resource::{Kind, Resource};
 use crate::time::Time;
-use crate::wire;
 
 /// Seconds of real time after which a lease has ended at the robot, and its guard at the witness.
-pub(super) const LEASE: u64 = 8;
+pub const LEASE: u64 = 8;
 pub(super) const DOCUMENT: &str = "shared/text";
 pub(super) const RESOURCE: &str = "door";
 
 /// The place of a node in its world. The witnesses come first.
-pub(super) type Index = usize;
+pub type Index = usize;
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(super) enum Input {
+pub enum Input {
     /// A witness adds this letter to the version of the document that it knows.
     Write(char),
     /// A robot asks for the resource, and asks again whenever it loses it.
@@ -40,7 +37,7 @@ pub(super) enum Input {
 
 /// One step of a script.
 #[derive(Clone, Copy, Debug)]
-pub(super) enum Step {
+pub enum Step {
     At(Index, Input),
     /// This many seconds of real time pass for all nodes.
     Wait(u64),
@@ -53,76 +50,35 @@ pub(super) enum Step {
 }
 
 /// Whether a frame from the first node to the second can arrive.
-pub(super) type Carries = fn(Index, Index, &Content) -> bool;
-
-/// The content of a frame.
-#[derive(Debug)]
-pub(super) enum Content {
-    Store(StoreMessage),
-    Resource(resource::Message),
-    Presence(#[expect(dead_code, reason = "a counterexample prints it")] resource::PresenceMessage),
-    /// A witness asks for its memory, or gets it.
-    Recovery(#[expect(dead_code, reason = "a counterexample prints it")] Box<Between>),
-    /// Any other message between witnesses. Only worlds with a task carry it.
-    Ledger(Box<Between>),
-    /// The two kinds that only worlds with a succession carry. A leader chooses among the robots that it hears.
-    Succession(#[expect(dead_code, reason = "a counterexample prints it")] SuccessionMessage),
-    Robot(#[expect(dead_code, reason = "a counterexample prints it")] Box<Message>),
-}
-
-impl Content {
-    /// `None` for the frames that no world carries. Without signs of life, each witness leads after `suspicion`.
-    pub(super) fn of(frame: &[u8]) -> Option<Content> {
-        Some(match wire::extension(frame) {
-            Some(store::KIND) => Content::Store(wire::decode_extension(frame, usize::MAX).unwrap()),
-            Some(resource::PRESENCE_KIND) => {
-                Content::Presence(wire::decode_extension(frame, usize::MAX).unwrap())
-            }
-            Some(succession::KIND) => Content::Succession(wire::decode_extension(frame, usize::MAX).unwrap()),
-            Some(kind) if kind != resource::KIND => return None,
-            Some(_) => {
-                let (_, message): (u32, _) = wire::decode_extension(frame, usize::MAX).unwrap();
-                Content::Resource(message)
-            }
-            None => match wire::decode(frame, usize::MAX).unwrap() {
-                Message::Witness(_, between @ (Between::Recover { .. } | Between::Memory { .. })) => {
-                    Content::Recovery(between.into())
-                }
-                Message::Witness(_, between) => Content::Ledger(between.into()),
-                message @ (Message::Hello { .. } | Message::Heartbeat(_)) => Content::Robot(message.into()),
-                _ => return None,
-            },
-        })
-    }
-}
+pub type Carries = fn(Index, Index, &Content) -> bool;
 
 #[derive(Clone)]
-pub(super) struct World {
-    pub(super) name: &'static str,
-    pub(super) witnesses: usize,
-    pub(super) robots: usize,
+pub struct World {
+    pub name: &'static str,
+    pub witnesses: usize,
+    pub robots: usize,
     /// The capacity of the resource. With 0 the site has none.
-    pub(super) capacity: u32,
-    pub(super) carries: Carries,
+    pub capacity: u32,
+    pub carries: Carries,
     /// What has happened before the search begins.
-    pub(super) prelude: Vec<Step>,
+    pub prelude: Vec<Step>,
     /// Each script keeps its own order. The search mixes them in every way.
-    pub(super) scripts: Vec<Vec<Step>>,
+    pub scripts: Vec<Vec<Step>>,
     /// What must happen in some order of events, or the world is too small to prove anything.
-    pub(super) shows: Vec<&'static str>,
+    pub shows: Vec<&'static str>,
 }
 
 impl World {
-    pub(super) const fn nodes(&self) -> usize {
+    pub const fn nodes(&self) -> usize {
         self.witnesses + self.robots
     }
 
-    pub(super) fn can_arrive(&self, from: Index, to: Index, content: &Content) -> bool {
+    pub fn can_arrive(&self, from: Index, to: Index, content: &Content) -> bool {
         let mut steps = self.prelude.iter().chain(self.scripts.iter().flatten());
         let has_task = steps.any(|step| matches!(step, Step::At(_, Input::Submit(_))));
         let is_needed = match content {
             Content::Ledger(_) => has_task || self.has_succession(),
-            Content::Robot(_) => self.has_succession(),
+            Content::Robot => self.has_succession(),
             _ => true,
         };
         is_needed && (self.carries)(from, to, content)
@@ -160,11 +116,6 @@ impl World {
     }
 }
 
-pub(super) const fn id(node: Index) -> NodeId {
+pub const fn id(node: Index) -> NodeId {
     NodeId::from_u128(node as u128 + 1)
-}
-
-/// Whether the larger worlds are searched too.
-pub(super) fn is_full() -> bool {
-    std::env::var("FLEET_MODEL").is_ok_and(|value| value == "full")
 }

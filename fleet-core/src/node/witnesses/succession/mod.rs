@@ -15,7 +15,7 @@ mod rotation;
 mod rules;
 
 pub(crate) use handler::{SuccessionHandler, stored_edition};
-#[cfg(any(test, feature = "sim"))]
+#[cfg(any(feature = "planted", feature = "sim"))]
 pub(crate) use message::SuccessionMessage;
 pub(crate) use message::{KIND, to_document};
 pub(crate) use rotation::{Rotation, View};

@@ -10,8 +10,8 @@ use fleet_core::{Epoch, NodeId, Place, RobotId, Stop, Task, TaskId, TaskSpec, Ut
 use super::net::{Letter, Net, Word};
 use super::robot::Body;
 use super::seat::{Restart, Seat};
-use super::shared::Shared;
 use super::world::{Counts, World};
+use crate::shared::Shared;
 
 /// Something that can happen. Robots, witnesses and tasks by their places.
 #[derive(Clone, PartialEq, Debug)]

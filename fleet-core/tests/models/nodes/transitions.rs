@@ -3,12 +3,11 @@
 //! A world has far more states than its nodes have. So a real node runs once for each of its own transitions, and a
 //! state of the world is a few numbers.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use super::machine::{Frame, Machine, View, hash};
-use super::world::{Carries, Content, Index, Input, World};
-use crate::planted::{self, Bug};
-use crate::sorted::SortedMap;
+use fleet_core::node::model::{Carries, Content, Frame, Index, Input, Machine, View, World, hash};
+use fleet_core::planted::{self, Bug};
 
 pub(super) type MachineId = u32;
 pub(super) type FrameId = u16;
@@ -23,17 +22,17 @@ pub(super) struct Transitions {
     world: World,
     bug: Option<Bug>,
     machines: Vec<CachedMachine>,
-    machine_ids: SortedMap<u64, MachineId>,
+    machine_ids: BTreeMap<u64, MachineId>,
     frames: Vec<Frame>,
     /// `None` for a frame that the world does not carry.
-    frame_ids: SortedMap<Frame, Option<FrameId>>,
+    frame_ids: BTreeMap<Frame, Option<FrameId>>,
 }
 
 struct CachedMachine {
     machine: Box<Machine>,
     view_hash: u64,
-    heard: SortedMap<FrameId, Transition>,
-    taken: SortedMap<Input, Transition>,
+    heard: BTreeMap<FrameId, Transition>,
+    taken: BTreeMap<Input, Transition>,
 }
 
 impl Transitions {
@@ -43,9 +42,9 @@ impl Transitions {
             world: world.clone(),
             bug,
             machines: Vec::new(),
-            machine_ids: SortedMap::new(),
+            machine_ids: BTreeMap::new(),
             frames: Vec::new(),
-            frame_ids: SortedMap::new(),
+            frame_ids: BTreeMap::new(),
         };
         for node in 0..world.nodes() {
             transitions.machine_id(Box::new(Machine::new(node, world)));
@@ -79,7 +78,7 @@ impl Transitions {
 
     pub(super) fn describe(&self, frame: FrameId) -> String {
         let Frame { from, to, bytes } = &self.frames[usize::from(frame)];
-        format!("{to} hears from {from}: {:?}", Content::of(bytes).unwrap())
+        format!("{to} hears from {from}: {}", Content::of(bytes).unwrap().1)
     }
 
     pub(super) fn receive(&mut self, machine: MachineId, frame: FrameId) -> Transition {
@@ -125,8 +124,8 @@ impl Transitions {
             self.machines.push(CachedMachine {
                 view_hash: hash(&machine.view),
                 machine,
-                heard: SortedMap::new(),
-                taken: SortedMap::new(),
+                heard: BTreeMap::new(),
+                taken: BTreeMap::new(),
             });
             (self.machines.len() - 1).try_into().unwrap()
         })
@@ -135,7 +134,7 @@ impl Transitions {
     fn frame_id(&mut self, frame: Frame) -> Option<FrameId> {
         *self.frame_ids.entry(frame).or_insert_with_key(|frame| {
             Content::of(&frame.bytes)
-                .filter(|content| self.world.can_arrive(frame.from, frame.to, content))?;
+                .filter(|(content, _)| self.world.can_arrive(frame.from, frame.to, content))?;
             self.frames.push(frame.clone());
             Some((self.frames.len() - 1).try_into().unwrap())
         })

@@ -4,9 +4,9 @@ use fleet_core::{NodeId, Time, planted};
 use stateright::{Model, Property};
 
 use super::net::{Letter, Net};
-use super::shared::Shared;
 use super::state::{Act, State};
 use super::world::{Counts, Cue, FAST, Rates, SLOW, Sight, World};
+use crate::shared::Shared;
 
 impl Model for World {
     type State = State;

@@ -4,17 +4,13 @@
 //! any number of times, or never. The store has a model of its own, so its frames go in batches here: a witness talks to
 //! one other until both are quiet, with or without the last answer. No lease runs out.
 
-mod parties;
-
 use std::sync::Arc;
 
+use fleet_core::movement::model::{Frame, Frames, Layout, Robot, Witness};
+use fleet_core::planted::{self, Bug};
 use stateright::{Checker, HasDiscoveries, Model, Property};
 
-use self::parties::{Frame, Layout, Robot, Witness};
-use super::message::Intent;
-use super::roadmap::discs_overlap;
-use crate::planted::{self, Bug};
-use crate::sorted::SortedSet;
+use crate::effort::is_left_to_long_run;
 
 const T1: &str = "T1: two robots are never sent onto conflicting floor";
 
@@ -43,7 +39,7 @@ enum Event {
 struct State {
     witnesses: [Arc<Witness>; 3],
     robots: [Arc<Robot>; 2],
-    frames: SortedSet<Frame>,
+    frames: Frames,
     /// The steps that each script has taken.
     steps: Vec<usize>,
 }
@@ -62,7 +58,7 @@ impl State {
         let mut state = State {
             witnesses: [0, 1, 2].map(|k| Arc::new(Witness::new(layout, k))),
             robots: [0, 1].map(|k| Arc::new(Robot::new(layout, k))),
-            frames: SortedSet::new(),
+            frames: Frames::default(),
             steps: vec![0; scripts],
         };
         state.take(Step::Lead(0));
@@ -71,8 +67,8 @@ impl State {
                 Arc::make_mut(&mut state.robots[robot]).repeat(&mut state.frames);
             }
             for _ in 0..2 {
-                for frame in std::mem::take(&mut state.frames) {
-                    state.apply(&Event::Hear(frame.robot().unwrap_or(0), frame));
+                for frame in std::mem::take(&mut state.frames).iter() {
+                    state.apply(&Event::Hear(frame.robot().unwrap_or(0), frame.clone()));
                 }
             }
             state.take(Step::Tick(0, 1));
@@ -82,10 +78,9 @@ impl State {
         others
             .iter_mut()
             .for_each(|other| Arc::make_mut(other).copy(first));
-        state.frames.clear();
+        state.frames = Frames::default();
         for robot in &mut state.robots {
-            let robot = Arc::make_mut(robot);
-            robot.want(Intent::Goal(robot.goal()), &mut state.frames);
+            Arc::make_mut(robot).set_out(&mut state.frames);
         }
         state
     }
@@ -96,7 +91,7 @@ impl State {
             Step::Lead(k) => Arc::make_mut(&mut witnesses[k]).lead(frames),
             Step::Tick(k, seconds) => Arc::make_mut(&mut witnesses[k]).tick(seconds, frames),
             Step::RestartWitness(k) => Arc::make_mut(&mut witnesses[k]).restart(frames),
-            Step::Halt(k) => Arc::make_mut(&mut robots[k]).want(Intent::Stand, frames),
+            Step::Halt(k) => Arc::make_mut(&mut robots[k]).halt(frames),
             Step::RestartRobot(k) => Arc::make_mut(&mut robots[k]).restart(frames),
         }
     }
@@ -108,12 +103,10 @@ impl State {
                 self.steps[*script] += 1;
                 self.take(*step);
             }
-            Event::Hear(k, Frame::Report(robot, report)) => {
-                Arc::make_mut(&mut self.witnesses[*k]).receive(*robot, *report, frames);
-            }
-            Event::Hear(k, Frame::Answer(_, answer)) => {
-                Arc::make_mut(&mut self.robots[*k]).receive(answer, frames)
-            }
+            Event::Hear(k, frame) => match frame.robot() {
+                None => Arc::make_mut(&mut self.witnesses[*k]).receive(frame, frames),
+                Some(_) => Arc::make_mut(&mut self.robots[*k]).receive(frame, frames),
+            },
             Event::Drive(k) => Arc::make_mut(&mut self.robots[*k]).drive(frames),
             Event::Talk(k, other, is_whole) => {
                 let [one, other] = self.witnesses.get_disjoint_mut([*k, *other]).unwrap();
@@ -136,7 +129,7 @@ impl Model for World {
             events.extend(script.get(state.steps[k]).map(|step| Event::Step(k, *step)));
         }
         let leaders = || (0..3).filter(|k| state.witnesses[*k].leads);
-        for frame in &state.frames {
+        for frame in state.frames.iter() {
             let receivers = frame
                 .robot()
                 .map_or_else(|| leaders().collect(), |robot| vec![robot]);
@@ -161,8 +154,7 @@ impl Model for World {
     fn properties(&self) -> Vec<Property<Self>> {
         vec![
             Property::always(T1, |_, state: &State| {
-                let [one, other] = [0, 1].map(|k| state.robots[k].room());
-                !discs_overlap(one.0, other.0, (one.1 + other.1) / 2.0)
+                !state.robots[0].may_touch(&state.robots[1])
             }),
             Property::sometimes("the first robot crosses", |_, state: &State| {
                 state.robots[0].has_crossed()
@@ -253,8 +245,11 @@ mod no_order_of_events_sends_both_robots_over_the_crossing {
 
 #[test]
 fn two_leaders_never_give_robots_of_two_sizes_the_same_leeway() {
-    assert_eq!(World::search_in(Layout::Passing, two_leaders(), None), None);
     assert!(World::search_in(Layout::Passing, two_leaders(), Some(Bug::FreeLeeway)).is_some());
+    if is_left_to_long_run() {
+        return;
+    }
+    assert_eq!(World::search_in(Layout::Passing, two_leaders(), None), None);
 }
 
 #[test]

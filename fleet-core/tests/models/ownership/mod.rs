@@ -10,7 +10,6 @@ mod disk;
 mod net;
 mod robot;
 mod seat;
-pub(crate) mod shared;
 mod state;
 mod steps;
 mod world;
@@ -20,6 +19,8 @@ use fleet_core::planted::Bug;
 use seat::Restart;
 use stateright::{Checker, HasDiscoveries, Model};
 use world::World;
+
+use crate::effort::is_long;
 
 /// The name of the one property that must hold.
 const PROMISES: &str = "nothing is broken";
@@ -77,14 +78,15 @@ fn search(world: World) -> (usize, Option<String>) {
 fn small_worlds_are_unbroken() {
     let full = std::env::var("FLEET_MODEL").is_ok_and(|value| value == "full");
     let mut all = 0;
-    for world in WORLDS {
+    let worlds = &WORLDS[..if full || is_long() { WORLDS.len() } else { 4 }];
+    for world in worlds {
         let (states, found) = search(world(full));
         if let Some(found) = found {
             panic!("{}: {found}", world(full).name);
         }
         all += states;
     }
-    println!("{} worlds, {all} states", WORLDS.len());
+    println!("{} worlds, {all} states", worlds.len());
     assert!(!full || all >= STATES, "{all} states are too few to say much");
 }
 

@@ -3,12 +3,12 @@
 //! A frame is *quiet* if its receiver sends nothing new and keeps its [`View`]. Frames can always arrive again, so quiet
 //! frames at different nodes do not depend on each other. One set for each node stands for all their combinations.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use super::machine::View;
+use fleet_core::node::model::{Index, Input, View};
+
 use super::transitions::{FrameId, MachineId, Transition, Transitions};
-use super::world::{Index, Input};
-use crate::sorted::{SortedMap, SortedSet};
 
 pub(super) type SetId = u32;
 
@@ -32,9 +32,9 @@ pub(super) struct Reach {
 
 pub(super) struct Sets {
     pub(super) transitions: Transitions,
-    sets: Vec<Arc<SortedSet<MachineId>>>,
-    ids: SortedMap<Arc<SortedSet<MachineId>>, SetId>,
-    reaches: SortedMap<(SetId, Vec<FrameId>), Arc<Reach>>,
+    sets: Vec<Arc<BTreeSet<MachineId>>>,
+    ids: BTreeMap<Arc<BTreeSet<MachineId>>, SetId>,
+    reaches: BTreeMap<(SetId, Vec<FrameId>), Arc<Reach>>,
 }
 
 /// The new frames of a transition, and the hash of the view after it.
@@ -45,12 +45,12 @@ impl Sets {
         Sets {
             transitions,
             sets: Vec::new(),
-            ids: SortedMap::new(),
-            reaches: SortedMap::new(),
+            ids: BTreeMap::new(),
+            reaches: BTreeMap::new(),
         }
     }
 
-    pub(super) fn id(&mut self, machines: SortedSet<MachineId>) -> SetId {
+    pub(super) fn id(&mut self, machines: BTreeSet<MachineId>) -> SetId {
         *self.ids.entry(machines.into()).or_insert_with_key(|machines| {
             self.sets.push(machines.clone());
             (self.sets.len() - 1).try_into().unwrap()
@@ -84,7 +84,7 @@ impl Sets {
 
     /// All that an input can do to a set.
     pub(super) fn take(&mut self, set: SetId, input: Input, network: &[FrameId]) -> Vec<Move> {
-        let mut groups = SortedMap::<Effect, SortedSet<_>>::new();
+        let mut groups = BTreeMap::<Effect, BTreeSet<_>>::new();
         for machine in self.sets[set as usize].clone().iter() {
             let transition = self.transitions.take(*machine, input);
             let effect = self.effect(&transition, network);
@@ -112,15 +112,15 @@ impl Sets {
         let mut inbox = network.to_vec();
         inbox.retain(|frame| self.transitions.ends(*frame).1 == node);
         let quiet = (Vec::new(), self.transitions.view_hash(self.first(set)));
-        let mut reached = SortedSet::clone(&self.sets[set as usize]);
+        let mut reached = BTreeSet::clone(&self.sets[set as usize]);
         let mut open = Vec::from_iter(reached.clone());
-        let mut groups = SortedMap::<Effect, (FrameId, SortedSet<_>)>::new();
+        let mut groups = BTreeMap::<Effect, (FrameId, BTreeSet<_>)>::new();
         while let Some(machine) = open.pop() {
             for frame in &inbox {
                 let transition = self.transitions.receive(machine, *frame);
                 let effect = self.effect(&transition, network);
                 if effect != quiet {
-                    let (_, next) = groups.entry(effect).or_insert((*frame, SortedSet::new()));
+                    let (_, next) = groups.entry(effect).or_insert((*frame, BTreeSet::new()));
                     next.insert(transition.next);
                 } else if reached.insert(transition.next) {
                     open.push(transition.next);

@@ -5,13 +5,12 @@ use std::fmt::Debug;
 use std::hash::Hash;
 use std::sync::Mutex;
 
+use fleet_core::node::model::{Index, Input, Step, View, World};
+use fleet_core::planted::Bug;
 use stateright::{Checker, HasDiscoveries, Model, Property};
 
-use super::machine::View;
 use super::sets::{Move, SetId, Sets};
 use super::transitions::{FrameId, MachineId, Transitions};
-use super::world::{Index, Input, Step, World};
-use crate::planted::Bug;
 
 const PROMISES: &str = "no promise is broken";
 

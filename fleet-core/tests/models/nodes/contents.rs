@@ -1,12 +1,12 @@
 //! The promise S3, when witnesses take different tasks under one id.
 
-use super::machine::View;
+use fleet_core::message::Between;
+use fleet_core::node::model::Input::{self, LoseDisk, Restart, Submit};
+use fleet_core::node::model::Step::{At, Deliver, DropFrames, Wait};
+use fleet_core::node::model::{Content, Index, LEASE, Step, View, World};
+use fleet_core::planted::Bug;
+
 use super::search::{History, assert_unbroken, broken_by};
-use super::world::Input::{self, LoseDisk, Restart, Submit};
-use super::world::Step::{At, Deliver, DropFrames, Wait};
-use super::world::{Content, Index, LEASE, Step, World};
-use crate::message::Between;
-use crate::planted::Bug;
 
 const BROKEN: &str = "S3: two contents are accepted, or one that no majority has";
 

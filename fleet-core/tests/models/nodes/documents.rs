@@ -2,13 +2,14 @@
 //!
 //! Each write adds a letter of its own to the text that its writer knows. So a version is its own history.
 
-use super::machine::View;
+use fleet_core::node::model::Input::{self, LoseDisk, Restart, Write};
+use fleet_core::node::model::Step::{At, Deliver, DropFrames, Wait};
+use fleet_core::node::model::{Content, Index, LEASE, Round, Step, View, World};
+use fleet_core::planted::Bug;
+use fleet_core::store::Outcome;
+
+use super::is_full;
 use super::search::{History, assert_unbroken, broken_by};
-use super::world::Input::{self, LoseDisk, Restart, Write};
-use super::world::Step::{At, Deliver, DropFrames, Wait};
-use super::world::{Content, Index, LEASE, Step, World, is_full};
-use crate::planted::Bug;
-use crate::store::{Outcome, StoreMessage};
 
 pub(super) const FORK: &str = "C1: a version differs between nodes, or does not build on the one before";
 const MISSING: &str = "C1: an acknowledged write is not in its version";
@@ -83,7 +84,7 @@ fn through_the_middle(from: Index, to: Index, _: &Content) -> bool {
 }
 
 fn without_summaries(_: Index, _: Index, content: &Content) -> bool {
-    !matches!(content, Content::Store(StoreMessage::Summary { .. }))
+    !matches!(content, Content::Store(Round::Summary))
 }
 
 fn rounds_through_the_middle(from: Index, to: Index, content: &Content) -> bool {
@@ -175,7 +176,7 @@ fn summaries_are_lost() -> World {
 fn writer_loses_its_disk() -> World {
     World {
         name: "a writer loses its disk",
-        carries: |from, to, content| from + to == 1 || matches!(content, Content::Recovery(_)),
+        carries: |from, to, content| from + to == 1 || matches!(content, Content::Recovery),
         prelude: vec![At(0, Write('a'))],
         scripts: vec![[recovery(0), vec![At(0, Write('b'))]].concat()],
         shows: vec![SECOND_VERSION],

@@ -9,7 +9,7 @@ use fleet_core::{NodeId, TaskId, Time, UtcTime};
 
 use super::check::gives_up_what_it_lost;
 use super::world::{Bundles, Counts, Mistake, World};
-use crate::model::shared::Shared;
+use crate::shared::Shared;
 
 /// News on their way.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]

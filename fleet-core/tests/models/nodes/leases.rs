@@ -1,12 +1,12 @@
 //! The promises R1, R2 and R4 of resources.
 
-use super::machine::View;
+use fleet_core::node::model::Input::{Ask, LoseDisk, Release, Restart};
+use fleet_core::node::model::Step::{At, Deliver, DropFrames, Wait};
+use fleet_core::node::model::{Claim, Content, Index, LEASE, Step, View, World};
+use fleet_core::planted::Bug;
+
+use super::is_full;
 use super::search::{History, assert_unbroken, broken_by};
-use super::world::Input::{Ask, LoseDisk, Release, Restart};
-use super::world::Step::{At, Deliver, DropFrames, Wait};
-use super::world::{Content, Index, LEASE, Step, World, is_full};
-use crate::planted::Bug;
-use crate::resource::{Answer, Message, Stage};
 
 const TWO_HOLDERS: &str = "R1: two robots hold one slot";
 const OLD_EPOCH: &str = "R2: the epoch of a holder is not above that of the last";
@@ -67,21 +67,12 @@ impl History for Holders {
 
 /// Leaves out the answers that neither offer, grant nor refuse.
 fn decisive(_: Index, _: Index, content: &Content) -> bool {
-    !matches!(
-        content,
-        Content::Resource(Message::Answer(
-            _,
-            Answer::Heard | Answer::Forecast(_) | Answer::Released
-        ))
-    )
+    !matches!(content, Content::Resource(Claim::Undecided))
 }
 
 /// Robot A queues at witness 0, and robot B at witness 2. Their majorities share only witness 1.
 fn two_sides(from: Index, to: Index, content: &Content) -> bool {
-    let waits = matches!(
-        content,
-        Content::Resource(Message::Request(request)) if matches!(request.stage, Stage::Waiting(_))
-    );
+    let waits = matches!(content, Content::Resource(Claim::Waiting));
     let is_linked = !matches!((from.min(to), from.max(to)), (0, B) | (2, A));
     is_linked && !(waits && to == 1) && decisive(from, to, content)
 }

@@ -1,14 +1,15 @@
 //! The promise W1 of a fleet that replaces its witnesses, and C1 across the change.
 
+use fleet_core::Quorum;
+use fleet_core::node::model::Input::{self, HandOver, Restart, Write};
+use fleet_core::node::model::Step::{At, Deliver, DropFrames, Narrow, Wait};
+use fleet_core::node::model::{Content, Index, Round, Step, View, World, id};
+use fleet_core::planted::Bug;
+use fleet_core::store::Outcome;
+
 use super::documents::{FORK, Versions};
-use super::machine::View;
+use super::is_full;
 use super::search::{History, assert_unbroken, broken_by};
-use super::world::Input::{self, HandOver, Restart, Write};
-use super::world::Step::{At, Deliver, DropFrames, Narrow, Wait};
-use super::world::{Content, Index, Step, World, id, is_full};
-use crate::planted::Bug;
-use crate::quorum::Quorum;
-use crate::store::{Outcome, StoreMessage};
 
 const TWO_SETS: &str = "W1: two nodes have different witnesses under one edition";
 
@@ -65,7 +66,7 @@ impl History for Editions {
 }
 
 fn is_summary(content: &Content) -> bool {
-    matches!(content, Content::Store(StoreMessage::Summary { .. }))
+    matches!(content, Content::Store(Round::Summary))
 }
 
 /// Lets `seconds` pass one by one, while these groups hear each other.
@@ -94,8 +95,8 @@ fn two_leaders() -> World {
         capacity: 0,
         carries: |from, to, content| match content {
             Content::Store(_) => (from == 2 || to == 2) && !is_summary(content),
-            Content::Robot(_) => to + 3 == from,
-            Content::Succession(_) => to < 3 || to == from + 3,
+            Content::Robot => to + 3 == from,
+            Content::Succession => to < 3 || to == from + 3,
             _ => to < 3,
         },
         prelude: [
@@ -114,11 +115,11 @@ fn two_leaders() -> World {
 fn second_step() -> World {
     let all: &[&[Index]] = &[&[0, 1, 2, 3]];
     let rounds = Narrow(|from, to, content| match content {
-        Content::Store(StoreMessage::Prepare { .. } | StoreMessage::Accept { .. }) => {
+        Content::Store(Round::Proposal) => {
             matches!((from, to), (0, 1) | (2, 1 | 3) | (3, 0))
         }
-        Content::Store(StoreMessage::Promise { .. } | StoreMessage::Accepted { .. }) => true,
-        Content::Store(StoreMessage::Copy { .. }) => from == 0,
+        Content::Store(Round::Vote) => true,
+        Content::Store(Round::Copy) => from == 0,
         _ => false,
     });
     // After these seconds all witnesses agree to the second step, and the leader has not looked yet.

@@ -8,7 +8,7 @@ use stateright::{Model, Property};
 
 use super::check;
 use super::state::{Act, State};
-use crate::consensus::greedy;
+use crate::greedy;
 
 /// Where the robots stand on a line, in metres. One is nearest to both tasks, one as near to the second as that, and for
 /// the third both are far, and the second costs nothing more than the first.

@@ -1,15 +1,18 @@
-//! The witnesses and robots of the model.
+//! The witnesses and robots of the model check in `tests/models/crossing.rs`, made of the real leader and follower.
 
+use std::hash::{Hash, Hasher};
 use std::sync::{Arc, LazyLock};
 
 use crate::config::Config;
 use crate::context::{Calendar, Context};
 use crate::ids::NodeId;
+use crate::ledger::fingerprint;
 use crate::movement::message::{Answer, Intent, Message, Report, Stamp};
+use crate::movement::roadmap::discs_overlap;
 use crate::movement::{Follower, Footprint, Leader, Posture, RoadmapBuilder, Roster, Rules, Way};
 use crate::output::{Outbox, Output};
 use crate::place::Point;
-use crate::sorted::SortedSet;
+use crate::sorted::SortedMap;
 use crate::store::{self, Host, Store, StoreMessage};
 use crate::task::Priority;
 use crate::time::Time;
@@ -19,7 +22,7 @@ use crate::wire;
 
 /// The floor and the bodies.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub(super) enum Layout {
+pub enum Layout {
     /// Two usual robots, whose lanes cross.
     Crossing,
     /// A small robot and a large one, whose lanes pass at 1.2 m. Both want more leeway than there is.
@@ -67,44 +70,52 @@ const fn id(node: usize) -> NodeId {
     NodeId::from_u128(node as u128 + 1)
 }
 
-/// A frame between a witness and the robot of this number.
+/// A frame between a witness and a robot.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub(super) enum Frame {
+pub struct Frame(Arc<Content>);
+
+/// The number is that of the robot.
+#[derive(PartialEq, Eq, Hash, Debug)]
+enum Content {
     Report(usize, Report),
-    Answer(usize, Arc<Answer>),
+    Answer(usize, Answer),
 }
 
 impl Frame {
     /// The robot that receives it. A report can reach any witness.
-    pub(super) const fn robot(&self) -> Option<usize> {
-        match self {
-            Frame::Report(..) => None,
-            Frame::Answer(robot, _) => Some(*robot),
+    pub fn robot(&self) -> Option<usize> {
+        match *self.0 {
+            Content::Report(..) => None,
+            Content::Answer(robot, _) => Some(robot),
         }
     }
 }
 
-impl Ord for Frame {
-    fn cmp(&self, other: &Self) -> std::cmp::Ordering {
-        crate::ledger::fingerprint(self).cmp(&crate::ledger::fingerprint(other))
+/// The frames that were sent, by their fingerprints, so that a state is hashed without reading them again.
+#[derive(Clone, Default, PartialEq, Eq, Debug)]
+pub struct Frames(SortedMap<u64, Frame>);
+
+impl Frames {
+    pub fn iter(&self) -> impl Iterator<Item = &Frame> {
+        self.0.values()
+    }
+
+    fn send(&mut self, content: Content) {
+        self.0.insert(fingerprint(&content), Frame(content.into()));
     }
 }
 
-impl PartialOrd for Frame {
-    fn partial_cmp(&self, other: &Self) -> Option<std::cmp::Ordering> {
-        Some(self.cmp(other))
+impl Hash for Frames {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        state.write_usize(self.0.len());
+        self.0.keys().for_each(|key| key.hash(state));
     }
 }
 
 type Mail = Vec<(NodeId, Arc<[u8]>)>;
 
 /// Lets a node act. Adds its frames about floor to `frames`, and returns those of the store.
-fn act(
-    node: usize,
-    seconds: u64,
-    frames: &mut SortedSet<Frame>,
-    what: impl FnOnce(&mut Context<'_>),
-) -> Mail {
+fn act(node: usize, seconds: u64, frames: &mut Frames, what: impl FnOnce(&mut Context<'_>)) -> Mail {
     static CONFIG: LazyLock<Config> = LazyLock::new(|| Config {
         witnesses: (0..ROBOTS).map(id).collect(),
         ..Config::new(id(0))
@@ -127,8 +138,8 @@ fn act(
             }
             continue;
         }
-        frames.insert(match decode::<Message>(&sent.frame).unpacked() {
-            Message::Report(report) => Frame::Report(node - ROBOTS, report),
+        frames.send(match decode::<Message>(&sent.frame).unpacked() {
+            Message::Report(report) => Content::Report(node - ROBOTS, report),
             // Answers that grant the same count as one.
             Message::Answer(answer) => {
                 let answer = Answer {
@@ -136,7 +147,7 @@ fn act(
                     target: None,
                     ..answer
                 };
-                Frame::Answer(usize::from(to != id(ROBOTS)), answer.into())
+                Content::Answer(usize::from(to != id(ROBOTS)), answer)
             }
             _ => unreachable!("only a whole node sends that"),
         });
@@ -149,20 +160,20 @@ fn decode<T: serde::de::DeserializeOwned>(frame: &[u8]) -> T {
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub(super) struct Witness {
+pub struct Witness {
     layout: Layout,
     number: usize,
     boot: u32,
     seconds: u64,
     store: Store,
     leader: Leader,
-    pub(super) leads: bool,
+    pub leads: bool,
     /// What its store has sent since the last tick, and nobody has heard.
     mail: Mail,
 }
 
 impl Witness {
-    pub(super) fn new(layout: Layout, number: usize) -> Self {
+    pub fn new(layout: Layout, number: usize) -> Self {
         Witness {
             layout,
             number,
@@ -175,42 +186,45 @@ impl Witness {
         }
     }
 
-    pub(super) const fn has_mail(&self) -> bool {
+    pub const fn has_mail(&self) -> bool {
         !self.mail.is_empty()
     }
 
-    pub(super) fn copy(&mut self, other: &Witness) {
+    pub fn copy(&mut self, other: &Witness) {
         self.store = Store::default();
         self.store.recover(&mut other.store.memory().collect());
         self.seconds = other.seconds;
     }
 
-    pub(super) fn lead(&mut self, frames: &mut SortedSet<Frame>) {
+    pub fn lead(&mut self, frames: &mut Frames) {
         self.leads = true;
         self.run(frames, |_, _, _| ());
     }
 
-    pub(super) fn tick(&mut self, seconds: u64, frames: &mut SortedSet<Frame>) {
+    pub fn tick(&mut self, seconds: u64, frames: &mut Frames) {
         self.seconds += seconds;
         self.mail.clear();
         self.run(frames, |_, _, _| ());
     }
 
-    pub(super) fn restart(&mut self, frames: &mut SortedSet<Frame>) {
+    pub fn restart(&mut self, frames: &mut Frames) {
         let before = std::mem::replace(self, Witness::new(self.layout, self.number));
         self.copy(&before);
         self.boot = before.boot + 1;
         self.lead(frames);
     }
 
-    pub(super) fn receive(&mut self, robot: usize, report: Report, frames: &mut SortedSet<Frame>) {
+    pub fn receive(&mut self, frame: &Frame, frames: &mut Frames) {
+        let Content::Report(robot, report) = *frame.0 else {
+            unreachable!("a witness gets only reports");
+        };
         self.run(frames, |witness, _, cx| {
             witness.leader.receive(id(ROBOTS + robot).robot(), report, cx)
         });
     }
 
     /// Unless the talk `is_whole`, this witness does not hear that `other` has accepted.
-    pub(super) fn talk(&mut self, other: &mut Witness, is_whole: bool, frames: &mut SortedSet<Frame>) {
+    pub fn talk(&mut self, other: &mut Witness, is_whole: bool, frames: &mut Frames) {
         while self.has_mail() {
             other.read(self, |_| true, frames);
             self.read(
@@ -221,12 +235,7 @@ impl Witness {
         }
     }
 
-    fn read(
-        &mut self,
-        sender: &mut Witness,
-        arrives: impl Fn(&StoreMessage) -> bool,
-        frames: &mut SortedSet<Frame>,
-    ) {
+    fn read(&mut self, sender: &mut Witness, arrives: impl Fn(&StoreMessage) -> bool, frames: &mut Frames) {
         for (to, frame) in std::mem::take(&mut sender.mail) {
             let (from, message) = (id(sender.number), decode(&frame));
             if to == id(self.number) && arrives(&message) {
@@ -237,11 +246,7 @@ impl Witness {
         }
     }
 
-    fn run(
-        &mut self,
-        frames: &mut SortedSet<Frame>,
-        input: impl FnOnce(&mut Witness, Host, &mut Context<'_>),
-    ) {
+    fn run(&mut self, frames: &mut Frames, input: impl FnOnce(&mut Witness, Host, &mut Context<'_>)) {
         let me = id(self.number);
         let host = Host {
             id: me,
@@ -274,7 +279,7 @@ impl Witness {
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub(super) struct Robot {
+pub struct Robot {
     layout: Layout,
     number: usize,
     boot: u32,
@@ -287,7 +292,7 @@ pub(super) struct Robot {
 }
 
 impl Robot {
-    pub(super) fn new(layout: Layout, number: usize) -> Self {
+    pub fn new(layout: Layout, number: usize) -> Self {
         let mut follower = Follower::default();
         follower.is_on = true;
         Robot {
@@ -302,20 +307,26 @@ impl Robot {
         }
     }
 
-    pub(super) const fn goal(&self) -> Point {
+    const fn goal(&self) -> Point {
         self.layout.ends()[self.number][1]
     }
 
-    pub(super) fn has_crossed(&self) -> bool {
+    pub fn has_crossed(&self) -> bool {
         self.here == self.goal()
     }
 
-    pub(super) const fn may_drive(&self) -> bool {
+    pub const fn may_drive(&self) -> bool {
         self.sent_to.is_some()
     }
 
+    /// Whether the two bodies may touch, if both drive where they were sent.
+    pub fn may_touch(&self, other: &Robot) -> bool {
+        let (one, other) = (self.room(), other.room());
+        discs_overlap(one.0, other.0, (one.1 + other.1) / 2.0)
+    }
+
     /// The line that the body may drive, and the metres around it that the body may cover.
-    pub(super) fn room(&self) -> ([Point; 2], f64) {
+    fn room(&self) -> ([Point; 2], f64) {
         let (to, leeway) = self.sent_to.unwrap_or((self.here, 0));
         let radius = self
             .layout
@@ -325,31 +336,42 @@ impl Robot {
         ([self.here, to], radius + f64::from(leeway) / 1e3)
     }
 
-    pub(super) fn repeat(&mut self, frames: &mut SortedSet<Frame>) {
+    pub fn repeat(&mut self, frames: &mut Frames) {
         self.seconds += 1;
         self.run(None, frames);
     }
 
-    pub(super) fn want(&mut self, intent: Intent, frames: &mut SortedSet<Frame>) {
+    pub fn set_out(&mut self, frames: &mut Frames) {
+        self.want(Intent::Goal(self.goal()), frames);
+    }
+
+    pub fn halt(&mut self, frames: &mut Frames) {
+        self.want(Intent::Stand, frames);
+    }
+
+    fn want(&mut self, intent: Intent, frames: &mut Frames) {
         self.intent = intent;
         self.run(None, frames);
     }
 
-    pub(super) fn restart(&mut self, frames: &mut SortedSet<Frame>) {
+    pub fn restart(&mut self, frames: &mut Frames) {
         *self = Robot {
             boot: self.boot + 1,
             here: self.here,
             ..Robot::new(self.layout, self.number)
         };
-        self.want(Intent::Goal(self.goal()), frames);
+        self.set_out(frames);
     }
 
-    pub(super) fn drive(&mut self, frames: &mut SortedSet<Frame>) {
+    pub fn drive(&mut self, frames: &mut Frames) {
         self.here = self.room().0[1];
         self.run(None, frames);
     }
 
-    pub(super) fn receive(&mut self, answer: &Answer, frames: &mut SortedSet<Frame>) {
+    pub fn receive(&mut self, frame: &Frame, frames: &mut Frames) {
+        let Content::Answer(_, answer) = &*frame.0 else {
+            unreachable!("a robot gets only answers");
+        };
         // Each answer renews the lease, however late it is.
         let stamp = Stamp {
             boot: self.boot,
@@ -365,7 +387,7 @@ impl Robot {
         );
     }
 
-    fn run(&mut self, answer: Option<&Answer>, frames: &mut SortedSet<Frame>) {
+    fn run(&mut self, answer: Option<&Answer>, frames: &mut Frames) {
         let posture = Posture {
             intent: self.intent,
             here: Some(self.here),

@@ -6,7 +6,7 @@ use std::hash::{Hash, Hasher};
 use fleet_core::message::{Between, Claim, News, Refusal};
 use fleet_core::{Epoch, NodeId, TaskId};
 
-use super::shared::Shared;
+use crate::shared::Shared;
 
 /// What nodes say, as far as ownership goes.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
