@@ -74,7 +74,7 @@ def build_inspector(folder: Path, dependencies: str) -> None:
     create(from_git, "inspector", dependencies)
     cargo(from_git, "build")
     fill_registry(folder / "registry", from_git)
-    create(packed, "inspector", OPTIMISED + re.sub(r"\{ git = [^}]*\}", '"0.1"', dependencies))
+    create(packed, "inspector", OPTIMISED + re.sub(r"\{ git = [^}]*\}", '"0.2"', dependencies))
     (packed / ".cargo").mkdir()
     source = '[source.crates-io]\nreplace-with = "local"\n[source.local]\ndirectory = "../registry"\n'
     (packed / ".cargo/config.toml").write_text(source, encoding="utf-8")

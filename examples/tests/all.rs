@@ -1,6 +1,8 @@
 //! All tests of this crate, as one program: each further program would have to be linked, and would run after the others.
 
 mod compare;
+#[path = "../../fleet-core/tests/shared/effort.rs"]
+mod effort;
 mod embedding;
 mod grants;
 #[path = "../../fleet-core/tests/shared/left_out.rs"]

@@ -5,6 +5,7 @@ use clap::ValueEnum;
 use fleet_simulator::run::Strategy;
 use serde_json::Value;
 
+use crate::effort::{is_left_to_long_run, pick};
 use crate::program::{Ended, folder, run};
 
 /// Few robots and values.
@@ -28,6 +29,9 @@ pub(crate) fn rows(results: &Value) -> impl Iterator<Item = &Value> {
 
 #[test]
 fn a_quick_run_does_all_tasks_in_every_row() {
+    if is_left_to_long_run() {
+        return;
+    }
     let (ended, results) = compared(&folder("quick"), &["--quick"]);
     let axes: Vec<&str> = results["tables"]
         .as_array()
@@ -110,9 +114,10 @@ fn without_times(mut results: Value) -> Value {
 fn the_same_seeds_give_the_same_numbers_on_any_number_of_threads() {
     let folder = folder("same");
     let numbers = |more: &[&str]| without_times(compared(&folder, &[&SMALL[..], more].concat()).1);
-    let first = numbers(&["--seeds", "2", "--threads", "1"]);
-    assert_eq!(first, numbers(&["--seeds", "2", "--threads", "3"]));
-    let other = numbers(&["--seeds", "2", "--from", "2"]);
+    let seeds = pick("1", "2");
+    let first = numbers(&["--seeds", seeds, "--threads", "1"]);
+    assert_eq!(first, numbers(&["--seeds", seeds, "--threads", "3"]));
+    let other = numbers(&["--seeds", seeds, "--from", "2"]);
     assert_ne!(first["tables"], other["tables"]);
 }
 

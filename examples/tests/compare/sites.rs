@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use serde_json::{Value, json};
 
 use super::runs::compared;
+use crate::effort::is_left_to_long_run;
 use crate::program::{Ended, folder, run};
 
 fn words(text: &str) -> Vec<&str> {
@@ -229,6 +230,9 @@ fn mistakes_are_refused_before_any_run() {
 
 #[test]
 fn a_shift_has_three_classes_and_due_times_and_bids_are_judged() {
+    if is_left_to_long_run() {
+        return;
+    }
     let folder = folder("sites-shift");
     let (ended, results) = compared(
         &folder,

@@ -4,6 +4,7 @@ use std::fs;
 
 use serde_json::Value;
 
+use crate::effort::is_left_to_long_run;
 use crate::program::{Ended, folder, run};
 
 const FLEET: &str = "pattern = 'fleet'\nservers = 0\nstrategy = 'distributed'\n";
@@ -47,6 +48,9 @@ fn a_fleet_without_servers_replaces_its_witnesses_unless_the_file_forbids_that()
 
 #[test]
 fn robots_that_return_to_their_link_do_more_than_those_that_stay() {
+    if is_left_to_long_run() {
+        return;
+    }
     let (stay, come) = (
         done("alone-stay", FAR),
         done("alone-come", &format!("cut_off.returns = true\n{FAR}")),

@@ -6,6 +6,7 @@ use std::path::PathBuf;
 use serde_json::Value;
 
 use super::sizes::{files, json};
+use crate::effort::pick;
 
 const TRAFFIC: &str = "map = 'site.toml'\ntraffic = { radius = 0.3, tolerance = 0.15 }\nbodies = {}\n";
 
@@ -77,7 +78,7 @@ fn done(summary: &Value) -> u64 {
 #[test]
 fn a_corridor_for_two_carries_both_directions_at_any_angle() {
     let robots = "{ count = 10, at = 'west', speed = 1.2, capacity = [1] }";
-    for (test, angle) in [("upright", 0.0), ("turned", 0.6)] {
+    for (test, angle) in [("turned", 0.6), ("upright", 0.0)].into_iter().take(pick(1, 2)) {
         let folder = two_halls(test, 2.3, angle, robots);
         let [fleet, ghosts] = ["s.toml", "s.toml --no-traffic"].map(|run| json(&folder, run));
         let ghosts = ghosts["tasks"]["done"].as_u64().unwrap();

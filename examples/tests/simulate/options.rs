@@ -1,7 +1,6 @@
-use std::sync::LazyLock;
-
 use serde_json::Value;
 
+use crate::effort::{is_left_to_long_run, pick};
 use crate::program::{folder, run};
 
 /// The summary of the bundled run with these options, without what depends on the machine.
@@ -20,9 +19,6 @@ fn summary(test: &str, options: &[&str]) -> Value {
     summary
 }
 
-/// The summary of the whole run without options.
-static DEFAULT: LazyLock<Value> = LazyLock::new(|| summary("default", &[]));
-
 fn number(summary: &Value, pointer: &str) -> f64 {
     let found = summary.pointer(pointer).and_then(Value::as_f64);
     found.unwrap_or_else(|| panic!("no number {pointer} in {summary}"))
@@ -36,7 +32,8 @@ fn results(mut summary: Value) -> Value {
 
 #[test]
 fn the_same_options_give_the_same_numbers() {
-    assert_eq!(summary("same", &[]), *DEFAULT);
+    let options = pick(&["--duration", "300"][..], &[]);
+    assert_eq!(summary("same", options), summary("same-again", options));
 }
 
 /// Each of these options makes another run out of the first `seconds`.
@@ -58,6 +55,9 @@ fn change_the_run(seconds: &str, choices: &[[&str; 2]]) {
 /// Tasks must queue before their order counts, which takes a quarter of an hour.
 #[test]
 fn every_priority_changes_the_run() {
+    if is_left_to_long_run() {
+        return;
+    }
     change_the_run("900", &[["--priority", "earliest-due"], ["--priority", "slack"]]);
 }
 
@@ -79,14 +79,17 @@ fn every_other_choice_changes_the_run() {
         ["--delay", "0.1,0.2"],
         ["--duration", "200"],
     ];
-    change_the_run("300", &choices);
+    change_the_run("300", pick(&choices[4..7], &choices));
 }
 
 /// Within its leeway the age of a task does not count, so this shows only in the whole run.
 #[test]
 fn ageing_changes_the_run() {
+    if is_left_to_long_run() {
+        return;
+    }
     let fixed = summary("fixed-classes", &["--priority", "fixed-classes"]);
-    assert_ne!(results(fixed), results(DEFAULT.clone()));
+    assert_ne!(results(fixed), results(summary("default", &[])));
 }
 
 /// Many tasks at once: where they come one by one there is nothing to choose between.
@@ -152,6 +155,9 @@ fn what_is_asked_for_is_what_is_told() {
 
 #[test]
 fn objectives_do_what_their_names_say() {
+    if is_left_to_long_run() {
+        return;
+    }
     let least_travel = summary("minisum", &["--objective", "minisum"]);
     let least_time = summary("miniave", &["--objective", "miniave"]);
     let travel = |summary| number(summary, "/travel");
@@ -162,6 +168,9 @@ fn objectives_do_what_their_names_say() {
 
 #[test]
 fn a_worse_network_costs_messages_and_no_task() {
+    if is_left_to_long_run() {
+        return;
+    }
     let good = summary("loss-0", &["--loss", "0"]);
     let bad = summary("loss-10", &["--loss", "0.1"]);
     let share = |summary| number(summary, "/messages/lost") / number(summary, "/messages/sent");

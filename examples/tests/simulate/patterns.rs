@@ -10,6 +10,7 @@ use fleet_simulator::run::{Choices, Recorder, Summary};
 use fleet_simulator::scenario::{Bundled, Scenario};
 use serde_json::Value;
 
+use crate::effort::pick;
 use crate::program::{folder, run};
 
 const ALL: [(Bundled, &str, u64, u64); 4] = [
@@ -33,7 +34,7 @@ fn printed(test: &str, arguments: &[&str]) -> Value {
 
 #[test]
 fn each_pattern_does_all_its_tasks_and_says_so() {
-    for (_, name, robots, tasks) in ALL {
+    for (_, name, robots, tasks) in ALL.into_iter().take(pick(3, ALL.len())) {
         let summary = printed(&format!("pattern-{name}"), &["--scenario", name]);
         assert_eq!(summary["scenario"], name);
         assert_eq!(summary["settings"]["pattern"], name);
@@ -163,7 +164,7 @@ fn no_pattern_breaks_a_promise_whatever_the_seed() {
     };
     // One after the other, the seeds would outlast all other tests.
     std::thread::scope(|scope| {
-        for seed in 1..=5 {
+        for seed in 1..=pick(1, 5) {
             scope.spawn(move || keep_the_promises(seed));
         }
     });

@@ -2,6 +2,7 @@ use std::fs;
 
 use serde_json::Value;
 
+use crate::effort::is_left_to_long_run;
 use crate::program::{Ended, folder, run};
 
 /// A wall with one door, in column 5.
@@ -27,6 +28,9 @@ fn with_gate(test: &str, keys: &str, choice: &str) -> Ended {
 
 #[test]
 fn fifty_robots_share_two_lifts_a_bay_and_four_chargers() {
+    if is_left_to_long_run() {
+        return;
+    }
     let folder = folder("lifts");
     let ended = run("simulate", &folder, &["--scenario", "lifts", "--json"]);
     let summary: Value = serde_json::from_str(&ended.out).expect(&ended.err);

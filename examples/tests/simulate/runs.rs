@@ -4,6 +4,7 @@ use std::path::Path;
 
 use serde_json::Value;
 
+use crate::effort::{is_left_to_long_run, pick};
 use crate::program::{folder, run};
 
 #[test]
@@ -29,6 +30,9 @@ fn the_bundled_run_does_all_tasks() {
 
 #[test]
 fn tables_are_plain_text_in_a_pipe() {
+    if is_left_to_long_run() {
+        return;
+    }
     let folder = folder("tables");
     let ended = run("simulate", &folder, &["--no-report"]);
     assert_eq!((ended.code, ended.err.as_str()), (Some(0), ""));
@@ -89,7 +93,7 @@ fn the_same_seed_gives_the_same_trace() {
     let folder = folder("traces");
     let first = trace(&folder, "first", &["--seed", "3"]);
     assert!(first == trace(&folder, "again", &["--seed", "3"]), "another run");
-    for size in ["0", "1", "64"] {
+    for size in ["1", "0", "64"].into_iter().take(pick(1, 3)) {
         let other = trace(&folder, "cache", &["--seed", "3", "--map-cache", size]);
         assert!(first == other, "another run with {size} MiB");
     }

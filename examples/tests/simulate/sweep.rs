@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use serde_json::{Value, json};
 
 use super::sizes::{files, json, simulate};
+use crate::effort::is_left_to_long_run;
 
 /// A robot does one of these orders in little more than 20 s, so about 170 in an hour.
 fn site(test: &str, keys: &str, robot: &str, orders: &[String]) -> PathBuf {
@@ -331,6 +332,9 @@ fn an_interrupt_keeps_the_runs_that_have_ended() {
 /// The whole sweep takes minutes. This runs its answer, and the sizes just below, with the seed that decides.
 #[test]
 fn the_store_of_the_manual_needs_what_the_page_says() {
+    if is_left_to_long_run() {
+        return;
+    }
     let page = include_str!("../../../docs/src/simulator.md");
     let (source, folder) = (
         Path::new(env!("CARGO_MANIFEST_DIR")).join("scenarios/sizing"),

@@ -2,7 +2,6 @@
 
 use std::fs;
 use std::io::{BufRead, BufReader};
-use std::process::Stdio;
 
 use fleet_deploy::log;
 use serde_json::{Value, json};
@@ -30,13 +29,6 @@ fn start_robot(fleet: &Fleet, k: usize, actions: &str) -> Process {
 fn submit(fleet: &Fleet, table: &str) {
     let output = fleet.ctl_with(&["submit", "-"], table);
     assert!(output.status.success(), "{}", err(&output));
-}
-
-fn wait_until_done(fleet: &Fleet, task: &str) -> String {
-    until("it is done", || {
-        let (phase, robot) = fleet.task(task);
-        robot.filter(|_| phase == "done")
-    })
 }
 
 fn restart_orchestrator(fleet: &mut Fleet) {

@@ -5,6 +5,7 @@ use std::fs;
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
+use crate::effort::is_left_to_long_run;
 use crate::namespaces::Network;
 use crate::processes::{err, folder, program, until};
 use crate::site::{Member, Site};
@@ -114,6 +115,9 @@ fn a_link_that_was_cut_heals_by_itself() {
 
 #[test]
 fn links_that_were_found_by_gossip_heal_too() {
+    if is_left_to_long_run() {
+        return;
+    }
     let Some(mut fleet) = fleet("gossip", 1) else {
         return;
     };

@@ -6,6 +6,7 @@ use std::process::Stdio;
 
 use serde_json::Value;
 
+use crate::effort::is_left_to_long_run;
 use crate::processes::{Process, err, folder, out, program, until};
 
 fn demo(arguments: &[&str]) -> Value {
@@ -77,6 +78,9 @@ fn choose(more: &[&str], processes: usize) {
 
 #[test]
 fn robots_that_choose_for_themselves_do_all_too() {
+    if is_left_to_long_run() {
+        return;
+    }
     for strategy in ["distributed", "hybrid"] {
         choose(&[strategy], 6);
     }

@@ -13,6 +13,8 @@ mod discovery;
 #[cfg(target_os = "linux")]
 mod doctor;
 mod drains;
+#[path = "../../../../fleet-core/tests/shared/effort.rs"]
+mod effort;
 mod embedded;
 mod encryption;
 mod events;

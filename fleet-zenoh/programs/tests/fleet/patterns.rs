@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
+use crate::effort::is_left_to_long_run;
 use crate::processes::until;
 use crate::site::{Member, Site};
 
@@ -52,6 +53,9 @@ fn robots_of_an_edge_server() {
 
 #[test]
 fn robots_of_a_cloud() {
+    if is_left_to_long_run() {
+        return;
+    }
     runs("robot-cloud", 1, |k| 1 + k);
 }
 
@@ -90,6 +94,9 @@ fn sites() -> Option<Site> {
 
 #[test]
 fn two_sites_are_joined_by_routers_and_either_may_be_lost() {
+    if is_left_to_long_run() {
+        return;
+    }
     let Some(mut site) = sites() else { return };
     for router in ["router-1", "router-2"] {
         let done = site.done();

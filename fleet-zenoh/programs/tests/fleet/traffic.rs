@@ -18,6 +18,7 @@ use std::process::Stdio;
 use serde_json::{Value, json};
 
 use crate::bodies::{SocketPath, c_cart};
+use crate::effort::is_left_to_long_run;
 use crate::processes::{Fleet, Process, err, folder, out, program, until, until_ok};
 use hall::{Hall, delivery, rooms};
 
@@ -99,6 +100,9 @@ fn robots_pass_each_other_in_corridors_while_the_leader_dies() {
 
 #[test]
 fn a_dead_robot_keeps_its_corridor_until_a_person_removes_it() {
+    if is_left_to_long_run() {
+        return;
+    }
     let settings = format!("robot.speed = 4.0\n{TRAFFIC}{PARKING}robots = 2\n");
     let mut hall = Hall::open("traffic-dead", rooms, &settings);
     start_robots(&mut hall, 2);

@@ -7,6 +7,7 @@ use std::process::Command;
 
 use serde_json::Value;
 
+use crate::effort::is_left_to_long_run;
 use crate::processes::{Fleet, Process, err, folder, out, outside_of_fleets, path, program, until};
 
 /// A signing key and files to install. The name of the folder has a space.
@@ -245,6 +246,9 @@ fn mistakes_are_named_before_anything_changes() {
 
 #[test]
 fn the_demo_rolls_a_bad_version_back_and_a_good_one_out() {
+    if is_left_to_long_run() {
+        return;
+    }
     let folder = folder("demo-update");
     let output = program("demo")
         .args("--update --json --size 3 --tasks 30 --side 4 --keep".split(' '))

@@ -7,6 +7,7 @@ use fleet_deploy::{answers, log};
 use serde_json::json;
 
 use super::Site;
+use crate::effort::is_left_to_long_run;
 use crate::processes::{Process, err, out, until_ok};
 
 const FOUNDED: &str = "succession = { require_founding = true, after = 2.0 }";
@@ -100,6 +101,9 @@ fn survive_a_night(name: &str, empty: [usize; 2], foreign: usize, order: [usize;
 
 #[test]
 fn two_witnesses_with_empty_disks_start_first() {
+    if is_left_to_long_run() {
+        return;
+    }
     survive_a_night("alone-empty-first", [1, 2], 4, [1, 2, 4, 5, 6, 3]);
 }
 

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use fleet_deploy::answers;
 
 use super::Site;
+use crate::effort::is_left_to_long_run;
 use crate::processes::{Process, err, fed, until_ok};
 
 fn start(name: &str) -> (Site, BTreeMap<usize, Process>, Process) {
@@ -77,6 +78,9 @@ fn a_laptop_halts_the_site_while_it_is_cut_off_with_one_witness() {
 
 #[test]
 fn a_laptop_halts_the_site_through_a_former_witness_that_starts_first() {
+    if is_left_to_long_run() {
+        return;
+    }
     let (site, mut robots, laptop) = start("alone-halt-morning");
     drop((robots.remove(&1), laptop));
     site.until_says("r2", "the witnesses are now");

@@ -7,9 +7,9 @@ use std::thread;
 use fleet_deploy::log;
 
 use super::Site;
+use crate::effort::{is_left_to_long_run, pick};
 use crate::processes::{until, until_ok};
 
-const TASKS: usize = 200;
 const BATCH: usize = 4;
 
 /// The witnesses, by the last line about them that the robot has logged. `None` during a change.
@@ -28,6 +28,7 @@ fn witnesses(site: &Site, k: usize) -> Option<Vec<String>> {
 }
 
 fn replace_all(name: &str, is_secured: bool) {
+    let tasks = pick(60, 200);
     let among = Vec::from_iter((4..=10).map(|k| format!("r{k}")));
     let more = format!("strategy = 'distributed'\nsuccession = {{ after = 3.0, among = {among:?} }}");
     let site = Site::new(name, 10, is_secured, &more);
@@ -36,7 +37,7 @@ fn replace_all(name: &str, is_secured: bool) {
     let (allowed, accepted) = (AtomicUsize::new(0), AtomicUsize::new(0));
     thread::scope(|scope| {
         scope.spawn(|| {
-            for first in (0..TASKS).step_by(BATCH) {
+            for first in (0..tasks).step_by(BATCH) {
                 until("more tasks may come", || {
                     (first < allowed.load(Relaxed)).then_some(())
                 });
@@ -51,11 +52,11 @@ fn replace_all(name: &str, is_secured: bool) {
             }
         });
         for old in 1..=5 {
-            allowed.store(old * TASKS / 5, Relaxed);
+            allowed.store(old * tasks / 5, Relaxed);
             robots.insert(old + 5, site.start_robot(old + 5));
             // On a busy machine, a robot may be ready before any witness has answered, and then never logs that it takes part.
             site.until_says(&format!("r{}", old + 5), ": ready, start 1");
-            let under_way = (old - 1) * TASKS / 5 + 3 * BATCH;
+            let under_way = (old - 1) * tasks / 5 + 3 * BATCH;
             until("tasks arrive", || {
                 (accepted.load(Relaxed) >= under_way).then_some(())
             });
@@ -68,12 +69,12 @@ fn replace_all(name: &str, is_secured: bool) {
             });
         }
     });
-    site.until_status("all is done", |status| status["tasks"]["done"] == TASKS);
+    site.until_status("all is done", |status| status["tasks"]["done"] == tasks);
     let logs = Vec::from_iter((1..=10).map(|k| site.file(&format!("r{k}"), "jsonl")));
     let verdict = log::judge(&log::read(&logs).unwrap());
     assert_eq!(verdict.overlaps, [""; 0]);
     let finished: BTreeSet<String> = verdict.finished.into_keys().collect();
-    assert_eq!(finished, (0..TASKS).map(|k| format!("t{k}")).collect());
+    assert_eq!(finished, (0..tasks).map(|k| format!("t{k}")).collect());
     let file = site.file("r2", "toml");
     std::fs::write(
         &file,
@@ -92,6 +93,9 @@ fn all_five_robots_are_replaced_while_tasks_arrive() {
 
 #[test]
 fn all_five_robots_with_certificates_are_replaced_while_tasks_arrive() {
+    if is_left_to_long_run() {
+        return;
+    }
     replace_all("alone-replaced-tls", true);
 }
 

@@ -6,6 +6,7 @@ use std::thread;
 use serde_json::Value;
 
 use super::{Language, python};
+use crate::effort::{is_left_to_long_run, pick};
 use crate::processes::{err, out, program};
 
 /// A busy machine holds up a good body too, so all get more time to start and to stop than a real one.
@@ -65,7 +66,7 @@ fn check_body_passes_the_examples_and_finds_each_planted_fault() {
             .iter()
             .filter_map(|language| Some((language.cart()?, &[][..]))),
     );
-    for (fault, failed) in planted {
+    for (fault, failed) in planted.into_iter().take(pick(3, usize::MAX)) {
         if let Some(mut body) = python("tests/bodies/planted.py") {
             body.arg(fault);
             bodies.push((body, failed));
@@ -80,6 +81,9 @@ fn check_body_passes_the_examples_and_finds_each_planted_fault() {
 
 #[test]
 fn check_body_finds_drift_and_an_overstated_braking_on_a_line_of_four_metres() {
+    if is_left_to_long_run() {
+        return;
+    }
     let check = |fault: &str, words: &[&str]| {
         let Some(body) = python("tests/bodies/planted.py") else {
             return;

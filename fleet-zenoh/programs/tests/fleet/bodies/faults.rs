@@ -12,6 +12,7 @@ use std::{fs, thread};
 use serde_json::{Value, json};
 
 use super::{Language, SocketPath, appended, start_robot, submit};
+use crate::effort::is_left_to_long_run;
 use crate::processes::{Fleet, Process, until, until_ok};
 use crate::relay::Relay;
 
@@ -208,6 +209,9 @@ fn a_cart_does_not_grip_what_another_robot_has(language: Language) {
 
 #[test]
 fn the_python_cart_does_not_grip_what_another_robot_has() {
+    if is_left_to_long_run() {
+        return;
+    }
     a_cart_does_not_grip_what_another_robot_has(Language::Python);
 }
 
@@ -243,6 +247,9 @@ fn a_restarted_cart_delivers_the_load_that_it_has(language: Language) {
 
 #[test]
 fn the_restarted_python_cart_delivers_the_load_that_it_has() {
+    if is_left_to_long_run() {
+        return;
+    }
     a_restarted_cart_delivers_the_load_that_it_has(Language::Python);
 }
 
@@ -271,6 +278,9 @@ fn grips(fleet: &Fleet) -> BTreeMap<String, usize> {
 
 #[test]
 fn carts_do_100_deliveries_beside_simulated_robots_and_pick_no_load_twice() {
+    if is_left_to_long_run() {
+        return;
+    }
     if Language::Python.cart().is_none() {
         return;
     }

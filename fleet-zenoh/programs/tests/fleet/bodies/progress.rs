@@ -3,6 +3,7 @@
 use std::fs;
 
 use super::{SocketPath, appended, python, start_robot};
+use crate::effort::is_left_to_long_run;
 use crate::processes::{Fleet, Process, err, out, until, until_ok};
 
 const STRATEGIES: [&str; 3] = ["centralized", "distributed", "hybrid"];
@@ -34,6 +35,9 @@ fn until_begun(fleet: &Fleet, robot: &str, wanted: &str) {
 
 #[test]
 fn an_overrun_is_named_and_an_urgent_task_goes_to_the_idle_robot() {
+    if is_left_to_long_run() {
+        return;
+    }
     for strategy in STRATEGIES {
         let fleet = Fleet::with(
             &format!("overrun-{strategy}"),

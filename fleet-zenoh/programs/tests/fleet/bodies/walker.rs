@@ -1,10 +1,14 @@
 //! A body in Python that only takes velocities.
 
 use super::python;
+use crate::effort::is_left_to_long_run;
 use crate::processes::{err, out, program};
 
 #[test]
 fn a_body_that_drifts_and_has_no_motion_code_passes_check_body() {
+    if is_left_to_long_run() {
+        return;
+    }
     let Some(body) = python("tests/bodies/walker.py") else {
         return;
     };

@@ -7,6 +7,7 @@ use serde_json::json;
 
 use super::protocol::Played;
 use super::{SocketPath, appended, python, start_robot, submit};
+use crate::effort::is_left_to_long_run;
 use crate::processes::{Fleet, Process, out, until};
 
 /// The time limit of a halt is this silence, and half a second.
@@ -86,11 +87,17 @@ const CANCEL: &[&str] = &["cancel", "slow"];
 
 #[test]
 fn a_wind_down_that_does_not_end_is_named() {
+    if is_left_to_long_run() {
+        return;
+    }
     assert_eq!(fault("wind-for-ever", &[CANCEL], 0.0), ENDLESS);
 }
 
 #[test]
 fn a_body_that_moves_or_is_stopped_by_people_has_only_the_time_of_a_halt() {
+    if is_left_to_long_run() {
+        return;
+    }
     let halt: &[&str] = &["halt", "cart"];
     assert_eq!(fault("wind-moves", &[CANCEL], 0.3), LATE);
     assert_eq!(fault("wind-pause", &[&["pause", "slow"]], 0.0), LATE);

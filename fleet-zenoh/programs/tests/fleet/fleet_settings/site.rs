@@ -6,6 +6,7 @@ use std::path::Path;
 use serde_json::{Value, json};
 
 use super::fails;
+use crate::effort::is_left_to_long_run;
 use crate::processes::{Fleet, err, out, until, until_ok};
 
 const DOOR: &str = "resource.door = { kind = 'door', regions = [[-0.25, 1, 0.75, 3]] }";
@@ -25,6 +26,9 @@ fn submit(fleet: &Fleet, tasks: impl IntoIterator<Item = Value>) {
 
 #[test]
 fn a_place_a_door_and_a_round_come_and_go_while_500_tasks_are_done() {
+    if is_left_to_long_run() {
+        return;
+    }
     let mut fleet = hall("site-changes", 3);
     let set = |what: &str| fleet.json(&["settings", "set", what, "--why", "a test"]);
     // Each change meets robots at work. Every 25th task leads through the gap.

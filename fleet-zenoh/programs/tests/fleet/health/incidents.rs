@@ -5,10 +5,14 @@ use std::fs;
 use serde_json::json;
 
 use super::Served;
+use crate::effort::is_left_to_long_run;
 use crate::processes::{Fleet, Process, err, folder};
 
 #[test]
 fn a_wait_at_a_gate_a_halt_and_a_jam_are_metrics() {
+    if is_left_to_long_run() {
+        return;
+    }
     let map = folder("incident-map").join("hall.map");
     fs::write(
         &map,

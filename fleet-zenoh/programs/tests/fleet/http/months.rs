@@ -11,6 +11,7 @@ use serde_json::{Value, json};
 
 use super::{CARRIES, Client, delivery};
 use crate::clocks::library;
+use crate::effort::is_left_to_long_run;
 use crate::processes::{
     Fleet, Process, err, fed, folder, free_port, out, program, three_orchestrators, until, until_ok,
 };
@@ -111,6 +112,9 @@ fn read_all(client: &Client, what: &str, mut cursor: String) -> (Vec<Value>, Str
 
 #[test]
 fn an_ended_task_is_forgotten_although_its_orchestrator_restarts_all_the_time() {
+    if is_left_to_long_run() {
+        return;
+    }
     let mut fleet = Fleet::with("months-restarts", 0, SHORT);
     let submit = |fleet: &Fleet, x: u8| {
         fleet
@@ -153,6 +157,9 @@ fn an_ended_task_is_forgotten_although_its_orchestrator_restarts_all_the_time() 
 
 #[test]
 fn two_orchestrators_work_on_without_the_third_and_restore_it_when_it_is_back() {
+    if is_left_to_long_run() {
+        return;
+    }
     let mut site = Site::new("months-away", &format!("max_tasks = 3\n{SHORT}"));
     let names = ["a", "b", "stays"].map(String::from);
     assert!(site.submit(names.iter().cloned(), 1.0).status.success());
@@ -210,6 +217,9 @@ fn a_history_that_all_have_lost_is_made_again_from_the_tasks() {
 #[test]
 fn cursors_reach_into_the_encrypted_archive_and_a_replaced_orchestrator_adds_no_event() {
     const TASKS: usize = 3_000;
+    if is_left_to_long_run() {
+        return;
+    }
     let keys = folder("months-keys").join("keys");
     assert!(
         program("fleetctl")

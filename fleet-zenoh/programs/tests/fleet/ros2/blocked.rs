@@ -4,6 +4,7 @@ use super::robot::logged;
 use super::server::{ABORTED, CANCELED, NAVIGATE, SUCCEEDED, Server, target};
 use super::{Site, amcl};
 use crate::bodies::vehicle::{Motion, Pallet, START, WORDS};
+use crate::effort::is_left_to_long_run;
 
 fn delivers(pallet: Pallet) {
     let name = format!("ros2-pallet-{pallet:?}").to_lowercase();
@@ -46,6 +47,9 @@ fn delivers(pallet: Pallet) {
 
 #[test]
 fn a_delivery_waits_until_a_pallet_is_taken_away() {
+    if is_left_to_long_run() {
+        return;
+    }
     delivers(Pallet::Goes);
 }
 

@@ -9,6 +9,7 @@ use zenoh::Wait;
 
 use super::TRAFFIC;
 use super::hall::{Hall, rooms};
+use crate::effort::is_left_to_long_run;
 use crate::processes::{Fleet, LONG, err, folder, until};
 use crate::stock;
 
@@ -117,6 +118,9 @@ fn a_refused_order_stays_refused() {
 #[test]
 fn a_repeated_resume_or_open_undoes_nothing_after_ten_thousand_other_orders() {
     const CALLERS: usize = 50;
+    if is_left_to_long_run() {
+        return;
+    }
     let map = rooms(&folder("order-flood-map"));
     let fleet = Fleet::with("order-flood", 0, &format!("map = {map:?}\n{TRAFFIC}"));
     let line = |line: &str| fleet.ctl(&Vec::from_iter(line.split(' ')));

@@ -62,9 +62,7 @@ fn site(
             (format!("connect = {endpoints:?}"), scheme)
         }
     };
-    let certs = protocol
-        .ends_with("tls")
-        .then(|| certificates(&name, robots));
+    let certs = protocol.ends_with("tls").then(|| certificates(&name, robots));
     let mut text = format!("fleet = {name:?}\norchestrators = {names:?}\nlink.{link}\n");
     text.extend(
         certs
