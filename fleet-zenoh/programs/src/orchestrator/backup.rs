@@ -15,7 +15,7 @@ use crate::setup::Settings;
 use crate::{feed, names, node, restore};
 
 /// The ends of the files that an orchestrator goes on from, beside its journal. Its archive is copied too.
-const FILES: [&str; 5] = ["reading", "lease", "names", "feed", "history"];
+const FILES: [&str; 4] = ["reading", "names", "feed", "history"];
 /// The end of the file with the published access list. It is named after the certificate.
 const ACCESS: &str = ".access.json";
 /// The start of 2025, in seconds since 1970.

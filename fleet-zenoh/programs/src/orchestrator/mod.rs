@@ -2,7 +2,6 @@
 
 mod backup;
 mod bodies;
-mod lease;
 mod name_file;
 mod network;
 mod observers;
@@ -34,7 +33,6 @@ use crate::site::Site;
 use crate::traces::OrchestratorSpans;
 use crate::{Wrong, alerts, holds, names, node, restore, retired, say, scheduler};
 pub use backup::{back_up, trust_copy};
-use lease::Lease;
 use network::Network;
 use observers::Observers;
 use reading::Reading;
@@ -45,7 +43,7 @@ const LOOK: Duration = Duration::from_millis(50);
 
 /// The error of [`serve`] after which the program must start again at once, as a new process.
 pub const START_AGAIN: &str =
-    "start this orchestrator again: it has taken over its fleet's reading of the map, or its lease";
+    "start this orchestrator again: it has taken over its fleet's reading of the map";
 
 /// Runs an orchestrator until `stop` is set.
 ///
@@ -64,7 +62,7 @@ pub fn serve(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
         .map_err(explain)?;
     let rules = settings.traffic_rules(map).map_err(explain)?;
     let mut settings = settings.with_resources(map).map_err(explain)?;
-    let mut lease = Lease::choose(&mut settings, &names::node(id));
+    settings.config.lease = settings.lease_over_tcp().unwrap_or(settings.config.lease);
     let settings = &settings;
     let rounds = Round::all(settings, map).map_err(explain)?;
     for remark in rounds.iter().flat_map(Round::remarks) {
@@ -73,15 +71,14 @@ pub fn serve(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
     let link = settings.session_of_orchestrator(at, id)?;
 
     let (tls, clock) = (link.tls.as_ref(), monotonic());
-    // A new journal without these files would pass for one of an earlier build. If the folder is unfit, the journal says why.
-    let stored = reading.store().and_then(|()| lease.store());
+    // A new journal without this file would pass for one of an earlier build. If the folder is unfit, the journal says why.
+    let stored = reading.store();
     let (mut restored, records) = storage::open(settings, id, map, tls, &clock)?;
     stored?;
     let feeds = feed::Opened::open(settings, &names::node(id), restored.folder.is_copy())?;
     rounds::agree(&mut restored.node, settings, &rounds)?;
     map.into_iter().for_each(map::announce);
     reading.announce();
-    lease.announce();
     if let Some(rules) = &rules {
         traffic::control(&mut restored.node, rules)?;
     }
@@ -115,7 +112,7 @@ pub fn serve(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
         .transpose()?;
 
     let handle = node.runner.handle();
-    let must_yield = |has_joined| reading.keep(&handle, has_joined) || lease.keep(&handle);
+    let must_yield = |has_joined| reading.keep(&handle, has_joined);
     let yields = orchestrator.work(&mut node, (&page, &feeds), rounds, must_yield, stop);
     drop((page, feeds, topics));
     orchestrator.end(node, yields, stop)

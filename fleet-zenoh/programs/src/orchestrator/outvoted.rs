@@ -1,4 +1,4 @@
-//! When a new orchestrator yields to a fleet that has another reading of the map, or another lease.
+//! When a new orchestrator yields to a fleet that has another reading of the map.
 
 use std::time::{Duration, Instant};
 

@@ -192,35 +192,6 @@ fn an_orchestrator_with_another_order_is_kept_out_until_its_file_is_mended() {
     });
 }
 
-#[test]
-fn a_site_keeps_the_lease_that_an_earlier_build_has_derived_from_its_link() {
-    let folder = folder("earlier-lease");
-    let (endpoints, text) = three_orchestrators("earlier-lease", &folder);
-    let text = text + "link.assumed = { round_trip = 0.05, loss = 0.05, outage = 2.0 }\n";
-    let begin = |k: usize| {
-        let name = format!("o{}", k + 1);
-        start(
-            "orchestrator",
-            &folder,
-            &name,
-            &text,
-            &["--id", &name, "--listen", &endpoints[k]],
-        )
-    };
-    // Only a journal is there, as an earlier build leaves it.
-    for name in ["o1", "o2"] {
-        fleet_zenoh::site::node::journal(&folder.join(format!("{name}.data")), name).unwrap();
-    }
-    let upgraded = [0, 1].map(begin);
-    upgraded
-        .iter()
-        .for_each(|(_, said)| says(said, "takes part in the fleet"));
-    says(&upgraded[0].1, "write `timing.lease = 4.975`");
-    let (_new, said) = begin(2);
-    says(&said, "keeps the lease of an earlier build");
-    says(&said, "o3 takes part in the fleet");
-}
-
 /// The files and commands of the manual, as they stand there but for the port.
 #[test]
 fn the_three_commands_of_the_manual_start_a_site() {
