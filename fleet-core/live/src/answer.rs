@@ -36,12 +36,7 @@ impl Answer {
     pub fn read(query: &Query, json: &Value) -> Option<Self> {
         let json = json.is_object().then_some(json)?;
         let shape = match query {
-            Query::Fleet => Deserialize::deserialize(json).map(|mut fleet: Box<Fleet>| {
-                if fleet.incidents.is_none() {
-                    fleet.incidents = Some(incidents::all(&fleet, &Acknowledgements::default()));
-                }
-                Shape::Fleet(fleet)
-            }),
+            Query::Fleet => Deserialize::deserialize(json).map(Shape::Fleet),
             Query::Tasks(_) => Deserialize::deserialize(json).map(Shape::Tasks),
             Query::Task(_) => Deserialize::deserialize(json).map(Shape::Task),
             Query::Robot(_) => Deserialize::deserialize(json).map(Shape::Robot),
@@ -85,7 +80,7 @@ impl Answer {
                 fleet.health = Some(nodes.map(unwell).collect());
                 fleet.cells = Some(health.cells.iter().map(cell).collect());
                 fleet.level = health.fleet.level;
-                fleet.incidents = Some(incidents::all(fleet, &Acknowledgements::default()));
+                fleet.incidents = incidents::all(fleet, &Acknowledgements::default());
             }
             Shape::Robot(robot) => {
                 let node = health.nodes.iter().find(|node| node.node == robot.name);
@@ -110,7 +105,7 @@ impl Answer {
     /// Returns the incidents of an overview: the most costly first, and those that people have acknowledged last.
     pub fn incidents(&self) -> &[Incident] {
         match &self.0 {
-            Shape::Fleet(fleet) => fleet.incidents.as_deref().unwrap_or_default(),
+            Shape::Fleet(fleet) => &fleet.incidents,
             _ => &[],
         }
     }
@@ -121,7 +116,7 @@ impl Answer {
             && !acknowledgements.is_empty()
         {
             fleet.acknowledged = acknowledgements.shown(&incidents::causes(fleet));
-            fleet.incidents = Some(incidents::all(fleet, acknowledgements));
+            fleet.incidents = incidents::all(fleet, acknowledgements);
         }
     }
 
@@ -136,7 +131,7 @@ impl Answer {
     /// Gives the areas in the steps of incidents their levels on `map`, as the order `floor` needs them. Call this last.
     pub fn add_levels(&mut self, map: &SiteMap) {
         if let Shape::Fleet(fleet) = &mut self.0 {
-            incidents::add_levels(fleet.incidents.as_deref_mut().unwrap_or_default(), map);
+            incidents::add_levels(&mut fleet.incidents, map);
         }
     }
 

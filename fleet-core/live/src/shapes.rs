@@ -56,10 +56,9 @@ pub(crate) struct Fleet {
     /// Only with traffic control.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) floor: Option<Floor>,
-    /// For the servers and pages of earlier builds, which know no incidents.
+    /// What the node has found, without causes, for scripts that read the view.
     pub(crate) alerts: Vec<Alert>,
-    /// A leader of an earlier build sends none.
-    pub(crate) incidents: Option<Vec<Incident>>,
+    pub(crate) incidents: Vec<Incident>,
     /// All robots, tasks and programs of the alerts. Only the server that has made the view knows them.
     #[serde(skip)]
     pub(crate) findings: Option<Findings>,
@@ -169,8 +168,7 @@ pub(crate) struct Stranded {
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub(crate) struct Alert {
-    /// What an acknowledgement calls it. Earlier builds have none.
-    #[serde(skip_serializing_if = "String::is_empty")]
+    /// What an acknowledgement calls it.
     pub(crate) id: String,
     pub(crate) level: String,
     pub(crate) text: String,

@@ -64,11 +64,8 @@ function incidentItem(incident) {
     seen ? el("div", {}, el("small", {}, `Acknowledged by ${seen.by} at ${clock(seen.at)}`)) : null);
 }
 
-// While a fleet is upgraded, the page may have changed to a server of an earlier build. That has only plain alerts.
-const plainIncident = ({ level, names: subjects, ...alert }) => ({ id: alert.id, level, alerts: [{ ...alert, subjects }], steps: [] });
-
 function renderAlerts() {
-  const incidents = state.fleet.incidents ?? state.fleet.alerts.map(plainIncident);
+  const { incidents } = state.fleet;
   const fresh = incidents.filter(({ acknowledged }) => !acknowledged).length;
   const seen = incidents.length > fresh ? `, ${incidents.length - fresh} acknowledged` : "";
   update($("alerts"), incidents.map(incidentItem));

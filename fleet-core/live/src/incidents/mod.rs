@@ -13,7 +13,6 @@ use std::cmp::Reverse;
 use fleet_core::health::Level;
 use fleet_site::protocol::{Acknowledged, Incident, IncidentAlert};
 
-use crate::acknowledgements::CAUSES;
 use crate::shapes::Fleet;
 use crate::troubles::{Cause, NAMED, Subject};
 use crate::{Acknowledgements, Causes};
@@ -39,15 +38,8 @@ pub(crate) fn causes(fleet: &Fleet) -> Causes {
 /// Returns the incidents: the most costly first, and those that people have seen last.
 pub(crate) fn all(fleet: &Fleet, acknowledgements: &Acknowledgements) -> Vec<Incident> {
     let (troubles, costs) = (sources::troubles(fleet), Costs::of(fleet));
-    let seen = |part: &Part<'_>| match fleet.findings {
-        Some(_) => acknowledgements.of(&part.trouble.id, part.subjects.iter().map(|one| &*one.name)),
-        // A leader of an earlier build tells only for how many an acknowledgement holds.
-        None => {
-            let covers =
-                |one: &&Acknowledged| one.alert == part.trouble.id && one.total >= part.total().min(CAUSES);
-            fleet.acknowledged.iter().find(covers).cloned()
-        }
-    };
+    let seen =
+        |part: &Part<'_>| acknowledgements.of(&part.trouble.id, part.subjects.iter().map(|one| &*one.name));
     let incident = |group: &Group<'_>| {
         let mut incident = Incident::default();
         incident.id = group.id();

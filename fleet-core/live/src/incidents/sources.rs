@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use fleet_core::health::Level;
 
 use super::safety;
-use crate::shapes::{Alert, Check, Fleet};
+use crate::shapes::{Check, Fleet};
 use crate::troubles::{Cause, DOUBTED, FALLEN, MANUAL, NO_BODY, Subject, Trouble};
 
 /// The check that has no data when a program sends no reports.
@@ -18,42 +18,17 @@ const BODY_LINK: &str = "body-link";
 const OF_BODY: [&str; 5] = ["pose", "availability", "navigation", "safety", "vehicle"];
 
 pub(super) fn troubles(fleet: &Fleet) -> Vec<Trouble> {
-    let mut troubles = match &fleet.findings {
-        Some(findings) => findings.troubles.clone(),
-        None => fleet.alerts.iter().map(of_earlier_build).collect(),
-    };
+    let found = fleet.findings.iter().flat_map(|findings| &findings.troubles);
+    let mut troubles = Vec::from_iter(found.cloned());
     troubles.extend(of_update(fleet));
     let (causes, others): (Vec<_>, Vec<_>) = of_health(fleet, &troubles)
         .into_iter()
         .partition(|trouble| trouble.id == NO_BODY);
     // A cause comes before what follows from it.
     let mut troubles = [causes, troubles, others].concat();
-    if fleet.findings.is_some() {
-        safety::add_secured(fleet, &mut troubles);
-    }
+    safety::add_secured(fleet, &mut troubles);
     troubles.retain(|trouble| trouble.total > 0);
     troubles
-}
-
-/// A leader of an earlier build tells no causes, so each of its alerts is an incident.
-fn of_earlier_build(alert: &Alert) -> Trouble {
-    let level = Level::ALL.into_iter().find(|level| level.name() == alert.level);
-    let subjects = alert.names.iter().map(|name| Subject::named(name)).collect();
-    let id = if alert.id.is_empty() {
-        &alert.text
-    } else {
-        &alert.id
-    };
-    Trouble {
-        total: alert.total,
-        ..Trouble::new(
-            id,
-            level.unwrap_or(Level::Warn),
-            &alert.text,
-            &alert.kind,
-            subjects,
-        )
-    }
 }
 
 /// Only an operator can end these two states.
@@ -80,7 +55,6 @@ fn of_update(fleet: &Fleet) -> Vec<Trouble> {
 fn of_health(fleet: &Fleet, found: &[Trouble]) -> Vec<Trouble> {
     let has = |id: &str, name: &str| found.iter().any(|trouble| trouble.id == id && trouble.has(name));
     let cause = |check: &str, node: &str| match check {
-        _ if fleet.findings.is_none() => None,
         REPORT if has("silent", node) => Some(Cause::Robot(node.to_owned())),
         REPORT if has("silent-orchestrator", node) => Some(Cause::Trouble("silent-orchestrator".to_owned())),
         LOAD if has("stranded", node) => Some(Cause::Robot(node.to_owned())),
@@ -113,7 +87,7 @@ fn of_health(fleet: &Fleet, found: &[Trouble]) -> Vec<Trouble> {
             trouble.subjects.push(Subject {
                 name: program.node.clone(),
                 detail: (!check.message.is_empty() && !repeats).then(|| check.message.clone()),
-                cause: match lacks_body && fleet.findings.is_some() {
+                cause: match lacks_body {
                     true => Some(Cause::Robot(program.node.clone())),
                     false => cause(&check.name, &program.node),
                 },

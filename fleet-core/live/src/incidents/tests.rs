@@ -5,7 +5,6 @@ use serde_json::json;
 use super::*;
 use crate::shapes::{Check, Floor, Unwell};
 use crate::troubles::{Findings, Trouble};
-use crate::{Answer, Query};
 
 /// A trouble of subjects, each with the robot that has caused it.
 fn trouble(id: &str, subjects: &[(&str, &str)]) -> Trouble {
@@ -135,22 +134,6 @@ fn a_webhook_that_cannot_deliver_has_its_reason_and_its_steps() {
     let incident = &all(&fleet, &Acknowledgements::default())[0];
     assert_eq!(incident.alerts[0].detail.as_deref(), Some("wms.example: refused"));
     assert!(incident.steps[0].text.contains("receiver"));
-}
-
-#[test]
-fn the_alerts_of_an_earlier_leader_are_incidents_too() {
-    let view = json!({
-        "alerts": [{ "id": "silent", "level": "WARN", "kind": "robot", "names": ["a"], "total": 9 }],
-        "acknowledged": [{ "alert": "silent", "by": "anna", "total": 9 }],
-        "health": [{ "node": "a", "checks": [{ "name": "report", "level": "STALE" }] }],
-    });
-    let answer = Answer::read(&Query::Fleet, &view).unwrap();
-    let [report, silent] = answer.incidents() else {
-        panic!("{answer:?}")
-    };
-    assert_eq!((&*report.id, &report.acknowledged), ("check:report:STALE", &None));
-    assert_eq!((&*silent.id, silent.alerts[0].total), ("silent", 9));
-    assert_eq!(silent.acknowledged.as_ref().unwrap().by, "anna");
 }
 
 #[test]

@@ -273,7 +273,7 @@ fn holding_up(robot: RobotId, condition: Option<&Condition>) -> RobotId {
     stuck.unwrap_or(robot)
 }
 
-/// A trouble as earlier builds read it.
+/// A trouble without its causes.
 pub(super) fn plain(trouble: &Trouble) -> Alert {
     let first = trouble.subjects.iter().take(NAMED);
     Alert {

@@ -111,7 +111,7 @@ impl<'a> View<'a> {
             events: self.history.latest_events(self.names),
             ..Fleet::default()
         };
-        fleet.incidents = Some(incidents::all(&fleet, &Acknowledgements::default()));
+        fleet.incidents = incidents::all(&fleet, &Acknowledgements::default());
         fleet
     }
 

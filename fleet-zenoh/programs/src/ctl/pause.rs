@@ -8,7 +8,7 @@ use fleet_site::protocol::{self, Explain, HaltRecord, Paused, Question, Received
 
 use super::args::{Group, HaltArgs, Pause, ResumeArgs};
 use super::asker::Asker;
-use super::halts::{self, GET_HALTS, Halts, RobotHalt};
+use super::halts::{self, GET_HALTS, Halts};
 use super::{Failure, show};
 use crate::names;
 use crate::out::{self, outln};
@@ -283,16 +283,8 @@ fn check_not_resumed(asker: &Asker, answer: &Paused) -> Result<(), Failure> {
 /// Fails if one of the `robots` of a repeated resume has a later halt. A locked one may be older, and is named elsewhere.
 fn check_not_halted_again(asker: &Asker, robots: &[String]) -> Result<(), Failure> {
     let status = asker.ask(&GET_HALTS)?;
-    replaced(
-        robots
-            .iter()
-            .map(String::as_str)
-            .filter(|name| match &status.halts[..] {
-                // An earlier build lists none.
-                [] => status.robot(name).is_some_and(RobotHalt::is_covered),
-                halts => halts.iter().any(|halt| !halt.locked && halt.covers(name)),
-            }),
-    )
+    let is_halted = |name: &&str| status.halts.iter().any(|halt| !halt.locked && halt.covers(name));
+    replaced(robots.iter().map(String::as_str).filter(is_halted))
 }
 
 /// Fails unless `names` is empty.

@@ -52,7 +52,7 @@ pub(super) struct Writer {
     others: Vec<NodeId>,
     /// The others whose entries were never fetched to their end.
     unheard: Vec<NodeId>,
-    /// The others that have yet to say what they know of restores. An earlier build never does.
+    /// The others that have yet to say what they know of restores.
     unasked: HashSet<NodeId>,
     /// Events that the node has seen, until they are written.
     waiting: VecDeque<Stored>,

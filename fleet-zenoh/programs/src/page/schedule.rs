@@ -111,12 +111,10 @@ pub(super) fn ask(peers: &Peers, robot: RobotId) -> Option<Vec<Visit>> {
     peers.ask(&format!("schedule/{robot}"), &())
 }
 
-/// `None` also if the robot is of an earlier build, which answers with its schedule.
 pub(super) fn ask_top_speed(peers: &Peers, robot: RobotId) -> Option<f64> {
     peers.ask(&format!("schedule/{robot}"), &TOP_SPEED)
 }
 
-/// `None` also if the robot is of an earlier build, which answers with its schedule.
 pub(super) fn ask_reason(peers: &Peers, robot: RobotId, task: TaskId) -> Option<Reason> {
     peers.ask(&format!("schedule/{robot}"), &task)
 }

@@ -54,7 +54,6 @@ pub fn serve(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
         map: map::hash(map.as_ref()),
         travel: Planner::new(map.as_ref()),
         other: earlier.as_ref().map(|map| (map.hash(), Planner::new(Some(map)))),
-        earlier: earlier.map(|map| map.hash()),
         searches: 0,
         counters: monitoring.counters(),
     };
@@ -84,8 +83,6 @@ struct Scheduler {
     travel: Planner,
     /// The other reading of the map, if it has two.
     other: Option<(u64, Planner)>,
-    /// The hash of the reading of earlier builds, if the map has two.
-    earlier: Option<u64>,
     searches: u64,
     counters: Counters,
 }
@@ -93,9 +90,9 @@ struct Scheduler {
 impl Scheduler {
     fn answer(&mut self, query: &Query) {
         let verb = query.key_expr().rsplit('/').next().unwrap_or_default();
-        // Each question chooses the reading, because orchestrators may differ. Those of earlier builds tell no hash.
+        // Each question chooses the reading, because orchestrators may differ.
         let theirs = query.parameters().get("map").and_then(|hash| hash.parse().ok());
-        self.follow(theirs.or(self.earlier));
+        self.follow(theirs);
         let answer = match (verb, query.payload()) {
             ("map", _) => Ok(self.map.to_be_bytes().to_vec()),
             ("search", Some(request)) => self.search(&request.to_bytes()),
