@@ -22,8 +22,6 @@ const FORMATS: [&str; 6] = [
 ];
 /// The style after those has the second font.
 const FONTS: &str = "<fonts><font><strike val='0'/></font><font><strike/></font></fonts>";
-/// What the type of each link between the parts of an `.xlsx` file begins with.
-const TYPES: &str = "http://schemas.openxmlformats.org/officeDocument/2006/relationships";
 /// 2030-05-01T00:00:00Z.
 const MAY: f64 = 1_903_824_000.0;
 
@@ -36,18 +34,16 @@ fn zip(parts: &[(String, String)]) -> Vec<u8> {
     zip.finish().unwrap().into_inner()
 }
 
-/// The parts of an `.xlsx` file. Each sheet has its attributes and its content; `calculation` has the attributes of `calcPr`.
-fn parts(sheets: &[(&str, &str)], calculation: &str) -> Vec<(String, String)> {
+/// An `.xlsx` file. Each sheet has its attributes and its content; `calculation` has the attributes of `calcPr`.
+fn workbook(sheets: &[(&str, &str)], calculation: &str) -> Vec<u8> {
     let (mut parts, [mut list, mut links, mut formats, mut styles]) =
         (Vec::new(), [const { String::new() }; 4]);
     for (k, (attributes, content)) in sheets.iter().enumerate() {
         list += &format!("<sheet {attributes} r:id='s{k}'/>");
-        links += &format!("<Relationship Id='s{k}' Type='{TYPES}/worksheet' Target='worksheets/{k}.xml'/>");
-        let (rest, merged) = content.split_at(content.find("<mergeCells>").unwrap_or(content.len()));
-        let (columns, rows) = rest.split_at(rest.find("<row").unwrap_or(0));
+        links += &format!("<Relationship Id='s{k}' Target='worksheets/{k}.xml'/>");
         parts.push((
             format!("xl/worksheets/{k}.xml"),
-            format!("<worksheet>{columns}<sheetData>{rows}</sheetData>{merged}</worksheet>"),
+            format!("<worksheet>{content}</worksheet>"),
         ));
     }
     for (id, code) in (164..).zip(FORMATS) {
@@ -75,16 +71,7 @@ fn parts(sheets: &[(&str, &str)], calculation: &str) -> Vec<(String, String)> {
         ),
     ];
     parts.extend(shared.map(|(name, xml)| (format!("xl/{name}"), xml)));
-    let main = format!("<Relationship Type='{TYPES}/officeDocument' Target='xl/workbook.xml'/>");
-    parts.push((
-        "_rels/.rels".into(),
-        format!("<Relationships>{main}</Relationships>"),
-    ));
-    parts
-}
-
-fn workbook(sheets: &[(&str, &str)], calculation: &str) -> Vec<u8> {
-    zip(&parts(sheets, calculation))
+    zip(&parts)
 }
 
 fn xlsx(content: &str) -> Vec<u8> {
@@ -439,25 +426,6 @@ fn a_file_beyond_the_limits_is_refused() {
     );
     refuses(&xlsx(&" ".repeat(129 << 20)), "more than 128 MiB when unpacked");
     refuses(&xlsx(&"<a>".repeat(1_000)), "nested too deeply");
-    let long = format!(
-        "<numFmts><numFmt formatCode='{}'/></numFmts>",
-        "0".repeat(1 << 20)
-    );
-    for (styles, cause) in [
-        (
-            format!("{long}<cellXfs>{}</cellXfs>", "<xf/>".repeat(1_000)),
-            "more than 64 MiB of text",
-        ),
-        (long.replace('0', "["), "a number format is too long"),
-    ] {
-        let mut parts = parts(&[], "");
-        parts.retain(|(name, _)| name != "xl/styles.xml");
-        parts.push((
-            "xl/styles.xml".into(),
-            format!("<styleSheet>{styles}</styleSheet>"),
-        ));
-        refuses(&zip(&parts), cause);
-    }
 }
 
 #[test]

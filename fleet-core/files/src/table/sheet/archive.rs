@@ -42,11 +42,6 @@ impl Tag<'_> {
         Some(found.normalized_value(XmlVersion::Implicit1_0).ok()?.into_owned())
     }
 
-    /// The value of an attribute, which is empty if the tag lacks it.
-    pub(super) fn text(&self, name: &str) -> String {
-        self.get(name).unwrap_or_default()
-    }
-
     pub(super) fn number(&self, name: &str) -> Option<u32> {
         self.get(name)?.parse().ok()
     }

@@ -2,7 +2,7 @@
 
 use std::io::Cursor;
 
-use calamine::{Data, Reader, SheetType, SheetVisible, Xls, XlsError, XlsOptions, Xlsb};
+use calamine::{Data, Dimensions, Reader, SheetType, SheetVisible, Xls, XlsError, XlsOptions, Xlsb};
 
 use super::format::Format;
 use super::grid::{Book, CELLS, Cell, Sheet, unreadable};
@@ -28,7 +28,10 @@ pub(super) fn xls(bytes: &[u8]) -> Result<Book, String> {
                 cell(data, is_1904),
             )?;
         }
-        sheet.merge(&file.merge_cells_by_sheet_name(&name).map_err(unreadable)?);
+        merge(
+            &mut sheet,
+            &file.merge_cells_by_sheet_name(&name).map_err(unreadable)?,
+        );
         book.add(sheet)?;
     }
     Ok(book)
@@ -38,7 +41,10 @@ pub(super) fn xlsb(bytes: &[u8]) -> Result<Book, String> {
     let mut file = Xlsb::new(Cursor::new(bytes)).map_err(unreadable)?;
     let (mut book, is_1904) = (book(), file.has_1904_epoch());
     for (name, mut sheet) in sheets(file.sheets_metadata()) {
-        sheet.merge(&file.merge_cells_by_sheet_name(&name).map_err(unreadable)?);
+        merge(
+            &mut sheet,
+            &file.merge_cells_by_sheet_name(&name).map_err(unreadable)?,
+        );
         let mut cells = file.worksheet_cells_reader(&name).map_err(unreadable)?;
         while let Some(next) = cells.next_cell().map_err(unreadable)? {
             let data = next.get_value().clone().into();
@@ -69,6 +75,12 @@ fn sheets(all: &[calamine::Sheet]) -> Vec<(String, Sheet)> {
             )
         })
         .collect()
+}
+
+fn merge(sheet: &mut Sheet, areas: &[Dimensions]) {
+    sheet
+        .merged
+        .extend(areas.iter().map(|area| (area.start, area.end)));
 }
 
 fn cell(data: &Data, is_1904: bool) -> Cell {

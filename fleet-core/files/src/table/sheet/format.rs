@@ -1,6 +1,6 @@
 //! What the format of a cell makes of its number.
 
-use calamine::{Data, DataRef, ExcelDateTime, ExcelDateTimeType};
+use calamine::{ExcelDateTime, ExcelDateTimeType};
 
 use super::grid::{Cell, Kind};
 
@@ -34,6 +34,17 @@ impl Format {
         scale: 0,
         after: String::new(),
     };
+
+    /// A format that files name by its number (ECMA-376, 18.8.30).
+    pub(super) fn built_in(id: u32) -> Self {
+        match id {
+            9 | 10 => Format::of("0%"),
+            14..=17 | 27..=31 | 34..=36 | 50..=58 => Format::Date,
+            18..=22 | 32 | 33 | 45 | 47 => Format::Time,
+            46 => Format::Duration,
+            _ => Format::PLAIN,
+        }
+    }
 
     /// Reads the first section of a format code, such as `0.0 "min"` or `[h]:mm`.
     pub(super) fn of(code: &str) -> Self {
@@ -86,19 +97,6 @@ impl Format {
                 scale: 2 * percent - 3 * thousands as i32,
                 after,
             }
-        }
-    }
-
-    /// The cell that has any kind of value in this format.
-    pub(super) fn show(&self, value: &DataRef<'_>, is_1904: bool) -> Cell {
-        match value {
-            DataRef::Float(number) => self.cell(*number, is_1904),
-            DataRef::DateTime(days) => self.cell(days.as_f64(), is_1904),
-            DataRef::DateTimeIso(day) if *self == Format::Time && !day.contains(':') => {
-                Cell::text(&format!("{day}T00:00:00"))
-            }
-            DataRef::Error(error) => Cell::error(error.to_string()),
-            other => Cell::text(&Data::from(other.clone()).to_string()),
         }
     }
 

@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 use std::fmt::Display;
 
-use calamine::Dimensions;
 use unicode_normalization::UnicodeNormalization;
 
 /// Filled cells on all sheets at most.
@@ -121,11 +120,6 @@ impl Sheet {
             is_hidden,
             ..Sheet::default()
         }
-    }
-
-    pub(super) fn merge(&mut self, areas: &[Dimensions]) {
-        self.merged
-            .extend(areas.iter().map(|area| (area.start, area.end)));
     }
 
     fn row_from(&self, row: u32) -> Option<u32> {

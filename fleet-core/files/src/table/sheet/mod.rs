@@ -59,7 +59,7 @@ fn open(bytes: &[u8]) -> Result<Book, String> {
     } else if archive.has("content.xml") {
         ods::read(&mut archive)
     } else {
-        xlsx::read(bytes, &mut archive)
+        xlsx::read(&mut archive)
     }
 }
 

@@ -1,7 +1,4 @@
-//! OpenDocument's `.ods`.
-//!
-//! `calamine` is of no use for these files. It reports neither hidden rows, merged cells nor struck-through text, drops the
-//! units and percent signs of numbers, and takes up to 3 GB for the empty cells between two filled ones.
+//! OpenDocument's `.ods`. `calamine` tells no hidden rows, and takes memory for empty cells.
 
 use std::collections::BTreeSet;
 
@@ -86,7 +83,7 @@ pub(super) fn read(archive: &mut Archive<'_>) -> Result<Book, String> {
                 let is_hidden = tag
                     .get("style-name")
                     .is_some_and(|style| hidden_styles.contains(&style));
-                sheet = Sheet::new(&tag.text("name"), is_hidden);
+                sheet = Sheet::new(&tag.get("name").unwrap_or_default(), is_hidden);
                 (row, column) = (0, 0);
             }
             Xml::Close("table") => book.add(std::mem::take(&mut sheet))?,
