@@ -28,6 +28,7 @@ pub(crate) fn check_question(query: &Query) -> Result<(), Wrong> {
     // Only its key tells a program of release 0.1 from other clients.
     let (who, is_ours) = match Vec::from_iter(query.key_expr().as_str().split('/'))[..] {
         [_, _, "page", ..] => ("the orchestrator that has passed this on", true),
+        [_, _, "plan", ..] => ("the orchestrator that has asked", true),
         [.., "fleetctl"] => ("this fleetctl", true),
         _ => ("this client", stated.is_some()),
     };
@@ -36,8 +37,13 @@ pub(crate) fn check_question(query: &Query) -> Result<(), Wrong> {
 
 /// Refuses the answer of an orchestrator with another format.
 pub(crate) fn check_answer(answer: &Sample) -> Result<(), Wrong> {
+    check_answer_of("the orchestrator that has answered", answer)
+}
+
+/// Refuses the answer of another program, which the refusal calls `who`.
+pub(crate) fn check_answer_of(who: &str, answer: &Sample) -> Result<(), Wrong> {
     let stated = answer.attachment().and_then(|bytes| bytes.try_to_string().ok());
-    check("the orchestrator that has answered", stated.as_deref())
+    check(who, stated.as_deref())
 }
 
 fn check(who: &str, stated: Option<&str>) -> Result<(), Wrong> {

@@ -12,6 +12,8 @@ use zenoh::query::{ConsolidationMode, QueryTarget};
 use zenoh::sample::Sample;
 use zenoh::{Session, Wait};
 
+use crate::wire_format;
+
 /// How long a scheduler may take to answer.
 const PATIENCE: Duration = Duration::from_secs(2);
 /// The time between two looks for a scheduler.
@@ -84,10 +86,15 @@ impl Client {
             if self.avoided.iter().any(|(avoided, _)| *avoided == name) {
                 continue;
             }
-            if *answer.payload().to_bytes() == self.map.to_be_bytes() {
+            if let Err(refusal) = wire_format::check_answer_of(&format!("scheduler {name}"), &answer) {
+                warn!("{refusal}");
+            } else if *answer.payload().to_bytes() == self.map.to_be_bytes() {
                 return Some(name);
+            } else {
+                warn!(
+                    "scheduler {name} has another map and is not used: give it the --map of the orchestrators"
+                );
             }
-            warn!("scheduler {name} has another map and is not used: give it the --map of the orchestrators");
             self.avoided.push((name, Instant::now() + PAUSE));
         }
         None
@@ -129,7 +136,7 @@ impl Client {
     ) -> impl Iterator<Item = Result<Sample, String>> + use<> {
         let replies = self
             .session
-            .get(format!("{}/{name}/{verb}?map={}", self.prefix, self.map))
+            .get(format!("{}/{name}/{verb}?map={};{}", self.prefix, self.map, wire_format::parameter()))
             .payload(payload)
             .target(QueryTarget::All)
             .consolidation(ConsolidationMode::None)

@@ -7,7 +7,7 @@
 //! | `map` | none | the hash of the scheduler's map |
 //! | `search` | a [`PlanRequest`] | a [`PlanReply`](fleet_core::allocate::PlanReply) |
 //!
-//! The parameter `map` of both has the hash of the orchestrator's map.
+//! The parameter `map` of both has the hash of the orchestrator's map. Queries and answers also state their [`wire_format`].
 
 mod client;
 
@@ -25,7 +25,7 @@ use crate::health::{Monitoring, Program};
 use crate::map::{self, Planner};
 use crate::metrics::Counters;
 use crate::setup::Settings;
-use crate::{links, node, say};
+use crate::{links, node, say, wire_format};
 
 /// Time between two looks at the flag.
 const LOOK: Duration = Duration::from_millis(50);
@@ -93,14 +93,18 @@ impl Scheduler {
         // Each question chooses the reading, because orchestrators may differ.
         let theirs = query.parameters().get("map").and_then(|hash| hash.parse().ok());
         self.follow(theirs);
-        let answer = match (verb, query.payload()) {
+        let fits = wire_format::check_question(query).map_err(|refusal| refusal.to_string());
+        let answer = fits.and_then(|()| match (verb, query.payload()) {
             ("map", _) => Ok(self.map.to_be_bytes().to_vec()),
             ("search", Some(request)) => self.search(&request.to_bytes()),
             _ => Err("a scheduler answers only `map`, and `search` with a request".to_owned()),
-        };
+        });
         // If the answer is lost, the orchestrator searches by itself.
         let _ = match answer {
-            Ok(bytes) => query.reply(format!("{}/{verb}", self.key), bytes).wait(),
+            Ok(bytes) => query
+                .reply(format!("{}/{verb}", self.key), bytes)
+                .attachment(wire_format::attachment())
+                .wait(),
             Err(error) => {
                 warn!("scheduler: {error}");
                 query.reply_err(error).wait()

@@ -21,10 +21,10 @@ fn scheduler(fleet: &Fleet, certificate: &str) -> Command {
 }
 
 /// What the orchestrator says, line by line.
-struct Log(Receiver<String>);
+pub(crate) struct Log(Receiver<String>);
 
 impl Log {
-    fn of(fleet: &mut Fleet) -> Self {
+    pub(crate) fn of(fleet: &mut Fleet) -> Self {
         let stderr = fleet.orchestrator.as_mut().unwrap().0.stderr.take().unwrap();
         let (sender, lines) = channel();
         thread::spawn(move || {
@@ -37,7 +37,7 @@ impl Log {
     }
 
     #[track_caller]
-    fn wait_for(&self, text: &str) {
+    pub(crate) fn wait_for(&self, text: &str) {
         until(text, || self.0.try_iter().find(|line| line.contains(text)));
     }
 }

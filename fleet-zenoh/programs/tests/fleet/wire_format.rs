@@ -12,6 +12,7 @@ use zenoh::query::Query;
 use zenoh::{Session, Wait};
 
 use crate::processes::{Fleet, Process, err, fed, free_port, program, until};
+use crate::scheduler::Log;
 use crate::stock;
 
 const FRAMES: &str = include_str!("../../../../fleet-core/tests/formats/frames-1.txt");
@@ -122,4 +123,19 @@ fn fleetctl_refuses_an_orchestrator_of_release_0_1_before_it_gives_an_order() {
         );
     }
     assert!(asked.try_iter().all(|key| key == "fleet/old/ask/status/fleetctl"));
+}
+
+#[test]
+fn an_orchestrator_refuses_a_scheduler_of_release_0_1() {
+    let mut fleet = Fleet::new("format-plans", 0);
+    let session = session(&fleet);
+    let key = "fleet/format-plans/plan/old/map";
+    let answer = move |query: Query| query.reply(key, 0_u64.to_be_bytes()).wait().unwrap();
+    session
+        .declare_queryable(key)
+        .callback(answer)
+        .background()
+        .wait()
+        .unwrap();
+    Log::of(&mut fleet).wait_for(&format!("scheduler old {REFUSAL}"));
 }
