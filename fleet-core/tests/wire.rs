@@ -10,9 +10,13 @@ pub(crate) mod golden;
 mod messages;
 mod neighbours;
 
+use std::collections::BTreeSet;
+
 use fleet_core::message::{KINDS, Message};
 use fleet_core::wire::{FrameError, VERSION, decode, encode, kind};
 use proptest::prelude::*;
+use proptest::strategy::ValueTree;
+use proptest::test_runner::TestRunner;
 
 use messages::{message, news};
 
@@ -60,10 +64,24 @@ proptest! {
 
     #[test]
     fn only_final_news_is_repeated(news in news()) {
-        use fleet_core::message::News;
+        use std::collections::BTreeSet;
+
+use fleet_core::message::News;
         let open = matches!(news, News::Started | News::Progress(_));
         prop_assert_eq!(news.is_final(), !open);
     }
+}
+
+#[test]
+fn a_message_of_each_kind_is_read_as_it_was_written() {
+    let (messages, mut runner, mut kinds) = (message(), TestRunner::deterministic(), BTreeSet::new());
+    for _ in 0..2_000 {
+        let message = messages.new_tree(&mut runner).unwrap().current();
+        kinds.insert(place(&message));
+        let frame = encode(&message);
+        assert_eq!(decode(&frame, frame.len()), Ok(message));
+    }
+    assert_eq!(kinds.len(), KINDS.len());
 }
 
 #[test]
@@ -81,7 +99,7 @@ fn another_version_is_named() {
 
 #[test]
 fn a_frame_beyond_the_limit_is_not_looked_at() {
-    let bytes = encode(&golden::messages()[0]);
+    let bytes = encode(&Message::Halts(vec![golden::halt()]));
     assert!(decode(&bytes, bytes.len()).is_ok());
     assert_eq!(
         decode(&bytes, bytes.len() - 1),
@@ -91,7 +109,7 @@ fn a_frame_beyond_the_limit_is_not_looked_at() {
 
 #[test]
 fn bytes_after_the_message_are_counted() {
-    let mut bytes = encode(&golden::messages()[0]);
+    let mut bytes = encode(&Message::Halts(vec![golden::halt()]));
     bytes.extend([0, 0, 0]);
     assert_eq!(decode(&bytes, LIMIT), Err(FrameError::Trailing(3)));
 }

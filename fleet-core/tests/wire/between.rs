@@ -54,7 +54,7 @@ pub(crate) fn state() -> impl Strategy<Value = TaskState> {
     )
 }
 
-fn record() -> impl Strategy<Value = TaskRecord> {
+pub(crate) fn record() -> impl Strategy<Value = TaskRecord> {
     (task(), utc(), state(), order()).prop_map(|(task, submitted, state, order)| TaskRecord {
         task: Arc::new(task),
         submitted,

@@ -15,7 +15,7 @@ use proptest::collection::vec;
 use proptest::option;
 use proptest::prelude::*;
 
-use crate::wire::between::{between, halt, order};
+use crate::wire::between::{between, halt, order, record};
 use crate::wire::neighbours::to_neighbours;
 
 pub(crate) fn task_id() -> impl Strategy<Value = TaskId> {
@@ -354,6 +354,18 @@ pub(crate) fn message() -> impl Strategy<Value = Message> {
         vec((task_id(), epoch()), 0..4).prop_map(Message::Release),
         (any::<u32>(), between()).prop_map(|(edition, between)| Message::Witness(edition, between)),
         vec(halt(), 0..4).prop_map(Message::Halts),
+        (
+            vec(record(), 0..3),
+            vec((task_id(), epoch()), 0..3),
+            any::<u32>(),
+            any::<bool>()
+        )
+            .prop_map(|(records, done, part, more)| Message::Recall {
+                records,
+                done,
+                part,
+                more
+            }),
         to_neighbours(),
     ]
 }
