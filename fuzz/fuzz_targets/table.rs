@@ -5,7 +5,7 @@ use std::io::{Cursor, Write};
 
 use fleet_files::moment::{Calendar, TimeZone};
 use fleet_files::recurrence::Timestamp;
-use fleet_files::table::{self, Columns};
+use fleet_files::table::{self, Columns, Headings};
 use fleet_files::text;
 use libfuzzer_sys::fuzz_target;
 use zip::write::SimpleFileOptions;
@@ -30,16 +30,17 @@ fn packed(bytes: &[u8]) -> Option<Vec<u8>> {
 }
 
 fuzz_target!(|bytes: &[u8]| {
-    let table = if table::is_spreadsheet(bytes) {
-        table::of_spreadsheet(bytes, COLUMNS).ok()
+    let headings = Headings::new(COLUMNS, "");
+    let reading = if table::is_spreadsheet(bytes) {
+        table::read_spreadsheet(bytes, &headings).ok()
     } else if bytes.contains(&0x0c) {
-        packed(bytes).and_then(|file| table::of_spreadsheet(&file, COLUMNS).ok())
+        packed(bytes).and_then(|file| table::read_spreadsheet(&file, &headings).ok())
     } else {
         text::decode(bytes)
             .ok()
-            .and_then(|text| table::of_text(&text, COLUMNS).ok())
+            .and_then(|text| table::read_text(&text, &headings).ok())
     };
-    let Some(table) = table else {
+    let Some(table) = reading.map(|reading| reading.table) else {
         return;
     };
     let calendar = Calendar::at(TimeZone::UTC, Timestamp::UNIX_EPOCH);

@@ -78,7 +78,7 @@ fn the_report_from_the_log_agrees_with_the_simulators_own() {
     let options = options("report");
     let (truth, errors) = small(&options, 3_600);
     assert_eq!(errors, [""; 0]);
-    let report = run::report_of_history(&history(&options.folder)).unwrap();
+    let report = run::tell_history(&history(&options.folder)).unwrap().0;
     assert_eq!((report.tasks.len(), report.robots.len()), (80, 6));
     for (task, real) in report.tasks.iter().zip(&truth.tasks) {
         assert_eq!(
@@ -140,7 +140,7 @@ fn fifty_robots_on_a_map_are_replayed_to_the_same_awards() {
     assert!(awards.len() > 20);
     assert_eq!(replayed, awards);
     assert_eq!(
-        run::report_of_history(&history(&options.folder)).unwrap().map,
+        run::tell_history(&history(&options.folder)).unwrap().0.map,
         truth.map
     );
 }
@@ -261,7 +261,7 @@ fn the_log_keeps_its_end_and_a_recording_its_start() {
                 .filter_map(|line| line.entry.task())
                 .all(|task| alone.tasks.contains_key(task))
         );
-        run::report_of_history(&alone).unwrap();
+        run::tell_history(&alone).unwrap();
     }
     for kind in ["replay", "jsonl"] {
         fs::remove_file(&files(&options, kind)[1]).unwrap();
@@ -311,7 +311,7 @@ fn only_changes_of_health_are_told_and_a_period_inherits_the_last_one() {
     for start in [0.5, 3.5] {
         let logs = std::slice::from_ref(&options.folder);
         let history = History::read(logs, &Keys::default(), &(start..9.0)).unwrap();
-        let events = run::report_of_history(&history).unwrap().events;
+        let events = run::tell_history(&history).unwrap().0.events;
         let texts: Vec<_> = events.iter().map(|event| &event.text).collect();
         assert_eq!(
             texts,
@@ -335,7 +335,7 @@ impl events::Names for Ids {
 #[test]
 fn a_log_of_format_1_opens() {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/formats/events-1");
-    let report = run::report_of_history(&history(&folder)).unwrap();
+    let report = run::tell_history(&history(&folder)).unwrap().0;
     assert_eq!(report.robots.len(), 6);
     assert!(
         report

@@ -42,4 +42,3 @@ pub use routes::{router, router_with};
 pub use schedule::{Visit, schedule};
 pub use site::Site;
 pub use view::View;
-pub use view::resources::{resource_json, resources_json};

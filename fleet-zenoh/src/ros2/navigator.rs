@@ -158,12 +158,6 @@ impl Navigator {
         state.is_replacement = true;
     }
 
-    /// Returns whether an obstacle may be why the drive has [failed](Drive::Failed): the robot has given it up and names no
-    /// other cause, or has stopped before its goal.
-    pub fn may_be_blocked(&self) -> bool {
-        matches!(self.cause(), Some(Cause::Obstacle | Cause::Unknown))
-    }
-
     /// Returns why the drive has [failed](Drive::Failed). `None` if it was refused or cancelled, or found no server.
     pub fn cause(&self) -> Option<Cause> {
         self.lock().cause

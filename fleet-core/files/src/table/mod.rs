@@ -82,28 +82,11 @@ pub fn is_spreadsheet(bytes: &[u8]) -> bool {
 /// If it cannot be read, or no row names columns. If it has more than 128 MiB when unpacked, 1,000,000 filled cells or
 /// 64 MiB of text in them, or the table more than 100,000 rows.
 #[cfg(feature = "tables")]
-pub fn of_spreadsheet(bytes: &[u8], columns: Columns<'_>) -> Result<Table, BadRow> {
-    Ok(read_spreadsheet(bytes, &Headings::new(columns, ""))?.table)
-}
-
-/// Like [`of_spreadsheet`], for a table that may have headings of its own.
-///
-/// # Errors
-/// As for `of_spreadsheet`.
-#[cfg(feature = "tables")]
 pub fn read_spreadsheet(bytes: &[u8], headings: &Headings<'_>) -> Result<Reading, BadRow> {
     sheet::table(bytes, headings)
 }
 
 /// Reads the table in a text.
-///
-/// # Errors
-/// If no row names columns.
-pub fn of_text(text: &Text, columns: Columns<'_>) -> Result<Table, BadRow> {
-    Ok(read_text(text, &Headings::new(columns, ""))?.table)
-}
-
-/// Like [`of_text`], for a table that may have headings of its own.
 ///
 /// # Errors
 /// If no row names columns.
@@ -127,7 +110,7 @@ mod tests {
     };
 
     fn read(text: &str) -> Result<Table, BadRow> {
-        of_text(&decode(text.as_bytes()).unwrap(), COLUMNS)
+        Ok(read_text(&decode(text.as_bytes()).unwrap(), &Headings::new(COLUMNS, ""))?.table)
     }
 
     fn cells(text: &str) -> Vec<String> {

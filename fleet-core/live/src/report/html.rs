@@ -64,15 +64,7 @@ pub fn render(report: &Report) -> String {
 /// # Errors
 /// When the directory does not exist, cannot be written to or is full. A file that was at `path` is then still there.
 pub fn write(path: impl AsRef<Path>, report: &Report) -> io::Result<()> {
-    write_with(path.as_ref(), report, None)
-}
-
-/// Like [`write()`], with the story of the resources from [`tell_history`](crate::run::tell_history).
-///
-/// # Errors
-/// As [`write()`].
-pub fn write_with(path: &Path, report: &Report, resources: Option<serde_json::Value>) -> io::Result<()> {
-    write_of_site(path, report, resources, None)
+    write_of_site(path.as_ref(), report, None, None)
 }
 
 pub(crate) fn write_of_site(

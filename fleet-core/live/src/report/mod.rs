@@ -30,6 +30,6 @@ mod thin;
 pub use crate::picture::MapPicture;
 pub use data::*;
 pub(crate) use html::{EFFORT, TASKS, write_of_site};
-pub use html::{grouped, render, write, write_with};
-pub use moved::{write_at, write_with_rooms, write_with_waits};
+pub use html::{grouped, render, write};
+pub use moved::write_with_rooms;
 pub use rooms::Rooms;

@@ -11,38 +11,11 @@ use super::data::Report;
 use super::html::write_of_site;
 use super::rooms::Rooms;
 
-/// Like [`write_with`](super::write_with), for a run whose positions count from `corner` of a site. The page has the site's own
+/// Like [`write()`](super::write), for a run whose positions count from `corner` of a site. The page has the site's own
 /// coordinates. `levels` are those of [`Map::levels`](fleet_site::events::Map::levels).
 ///
-/// # Errors
-/// As [`write()`](super::write).
-pub fn write_at(
-    path: &Path,
-    report: Report,
-    resources: Option<Value>,
-    corner: Point,
-    levels: &[(String, f64, f64)],
-) -> io::Result<()> {
-    write_with_waits(path, report, resources, corner, levels, &[])
-}
-
-/// Like [`write_at`], with a map of where time was lost. `waits` has the time that robots waited at each place, as
-/// [`FloorView::lost`](fleet_core::movement::FloorView::lost) does.
-///
-/// # Errors
-/// As [`write()`](super::write).
-pub fn write_with_waits(
-    path: &Path,
-    report: Report,
-    resources: Option<Value>,
-    corner: Point,
-    levels: &[(String, f64, f64)],
-    waits: &[(Point, Duration)],
-) -> io::Result<()> {
-    write_with_rooms(path, report, resources, corner, levels, waits, &Rooms::default())
-}
-
-/// Like [`write_with_waits`], with the robots and their room to scale.
+/// `waits` has the time that robots waited at each place, as [`FloorView::lost`](fleet_core::movement::FloorView::lost) does,
+/// and `rooms` draws the robots and their reserved areas to scale.
 ///
 /// # Errors
 /// As [`write()`](super::write).

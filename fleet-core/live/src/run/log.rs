@@ -225,7 +225,7 @@ impl RunLog {
         self.resources.figures(end)
     }
 
-    /// The story of the resources for [`write_with`](crate::report::write_with). `None` at a site without resources.
+    /// The story of the resources for [`write_with_rooms`](crate::report::write_with_rooms). `None` at a site without resources.
     pub fn resource_story(&self) -> Option<Value> {
         self.resources.story()
     }

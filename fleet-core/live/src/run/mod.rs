@@ -14,7 +14,7 @@ mod story;
 
 pub use figures::{Class, Compute, Messages, Spread, Tasks};
 pub use log::{Doing, RunLog};
-pub use logged::{report_of_history, tell_history, write_history};
+pub use logged::{tell_history, write_history};
 pub use resources::ResourceFigures;
 pub use results::Results;
 pub use rows::clock;

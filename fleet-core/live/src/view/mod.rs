@@ -5,7 +5,6 @@ mod bodies;
 mod floor;
 mod halts;
 mod progress;
-pub(crate) mod resources;
 mod robots;
 mod rollout;
 mod tasks;

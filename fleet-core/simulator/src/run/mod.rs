@@ -9,7 +9,7 @@ mod summary;
 mod trace;
 
 pub use choices::{Allocator, Choices, ObjectiveChoice, Settings, Strategy, UrgencyChoice};
-pub use fleet_live::run::{Class, Compute, Messages, Spread, Tasks, clock, report_of_history, tell_history};
+pub use fleet_live::run::{Class, Compute, Messages, Spread, Tasks, clock, tell_history};
 pub use recorder::Recorder;
 pub(crate) use summary::results;
 pub use summary::{Summary, facts, report, rows};

@@ -97,41 +97,20 @@ pub struct Found {
 /// All tasks of `text`, each with its line: those that are good, in an order in which predecessors come first, and what is
 /// wrong with the others. Tasks without an id get a new one.
 pub fn parse(text: &str, format: Format) -> (Vec<(usize, Task)>, Vec<BadLine>) {
-    parse_with(text, format, &mut NewIds::random())
-}
-
-/// Like [`parse`], but tasks without an id get one from `ids`. The same text gets the same ids.
-pub fn parse_with(text: &str, format: Format, ids: &mut NewIds) -> (Vec<(usize, Task)>, Vec<BadLine>) {
-    let found = read(
-        text.as_bytes(),
-        Some(format),
-        ids,
-        &Calendar::today(TimeZone::system()),
-    );
+    let today = Calendar::today(TimeZone::system());
+    let found = read(text.as_bytes(), Some(format), &mut NewIds::random(), &today);
     (found.good, found.bad)
 }
 
 /// All tasks of a file, however it was saved: JSON, text with separators, or a spreadsheet. Without a `format`, the content
 /// tells. Moments without a zone or a day are those of `calendar`.
 pub fn read(bytes: &[u8], format: Option<Format>, ids: &mut NewIds, calendar: &Calendar) -> Found {
-    read_placed(bytes, format, ids, calendar, &mut |task| {
-        places::resolve(task, None)
-    })
+    let place = &mut |task: &mut Value| places::resolve(task, None);
+    Reader::new(&ListsTable::NONE, None).read(bytes, format, ids, calendar, place)
 }
 
 /// Changes the names and levels in a task to what a [`Task`] can hold.
 type Placer<'a> = &'a mut dyn FnMut(&mut Value) -> Result<(), Wrong>;
-
-/// Like [`read`], for tasks whose places need a map. `place` rewrites the places of each task, as [`places::resolve`] does.
-pub fn read_placed(
-    bytes: &[u8],
-    format: Option<Format>,
-    ids: &mut NewIds,
-    calendar: &Calendar,
-    place: Placer<'_>,
-) -> Found {
-    Reader::new(&ListsTable::NONE, None).read(bytes, format, ids, calendar, place)
-}
 
 /// Reads the task lists of one site.
 ///
@@ -184,7 +163,8 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Returns all tasks of a file. The arguments are those of [`read_placed`].
+    /// Returns all tasks of a file. `place` rewrites the places of each task, as [`places::resolve`] does, and the other
+    /// arguments are those of [`read`].
     pub fn read(
         &self,
         bytes: &[u8],

@@ -23,18 +23,10 @@ const MAX_DAYS: f64 = 31.0;
 /// Rows of the summary that need the simulator's view of all nodes.
 const SIMULATED_ONLY: [&str; 3] = ["promises broken", "copies lost", "computing an award"];
 
-/// Returns the report of a fleet's `history`. Its times count from the first line.
-///
-/// # Errors
-/// If the history is empty, or longer than 31 days.
-pub fn report_of_history(history: &History) -> Result<Report, String> {
-    tell_history(history).map(|(report, _)| report)
-}
-
 /// Writes the report of `history` as an HTML page, with the names of the site's places and its clock in `zone`.
 ///
 /// # Errors
-/// As [`report_of_history`], or if the file cannot be written.
+/// As [`tell_history`], or if the file cannot be written.
 pub fn write_history(path: &Path, history: &History, zone: &TimeZone) -> Result<(), String> {
     let (mut report, resources) = tell_history(history)?;
     let (start, calendar) = (history.lines[0].at, Calendar::today(zone.clone()));
@@ -49,10 +41,10 @@ pub fn write_history(path: &Path, history: &History, zone: &TimeZone) -> Result<
         .map_err(|error| format!("{}: {error}", path.display()))
 }
 
-/// Returns the report of `history`, and the story of its resources for [`write_with`](crate::report::write_with).
+/// Returns the report of `history`, and the story of its resources. Its times count from the first line.
 ///
 /// # Errors
-/// As [`report_of_history`].
+/// If the history is empty, or longer than 31 days.
 pub fn tell_history(history: &History) -> Result<(Report, Option<Value>), String> {
     let (first, last) = history
         .lines
