@@ -54,6 +54,7 @@ mod search_parts;
 mod search_reasons;
 mod settings;
 mod sim;
+mod strategies;
 mod task_change;
 #[path = "shared/testbed.rs"]
 mod testbed;

@@ -14,17 +14,13 @@ use fleet_core::{
 };
 
 use crate::effort::pick;
+use crate::strategies::cases;
 
 const NEAR: Place = Place::at(1.5, 1.5);
 const FAR: Place = Place::at(13.5, 1.5);
 
 /// A strategy, and whether there is traffic control.
 type Case = (Strategy, bool);
-
-fn cases() -> impl Iterator<Item = Case> {
-    let strategies = [Strategy::Centralized, Strategy::Distributed, Strategy::Hybrid];
-    strategies.into_iter().flat_map(|it| [(it, false), (it, true)])
-}
 
 const fn id(robot: usize) -> RobotId {
     RobotId::from_u128(robot as u128 + 1)

@@ -8,11 +8,12 @@ use fleet_core::sim::trial::{COVERED_ENERGY, Coverage, run_storm};
 use fleet_core::sim::{Arrivals, Doing, Happening, Observer, Scale, Setup, Sim, Storm};
 use fleet_core::{
     BatterySpec, ChargeError, Config, Decline, Euclidean, Event, NodeId, Phase, Place, Point, Robot, RobotId,
-    RobotSpec, Scheduling, Stop, Strategy, Task, TaskId, TaskSpec, Time, UtcTime,
+    RobotSpec, Stop, Task, TaskId, TaskSpec, Time, UtcTime,
 };
 
 use crate::effort::is_long;
 use crate::planted::search;
+use crate::strategies;
 
 const SMALL: Scale = Scale {
     robots: 4,
@@ -47,25 +48,19 @@ fn task(id: u128, stops: &[f64]) -> TaskSpec {
 
 /// Each way of giving tasks, with plain chargers at these places and with resources there.
 fn configs(chargers: &[f64]) -> impl Iterator<Item = Config> {
-    let ways = [
-        (Strategy::Centralized, Scheduling::AuctionBased),
-        (Strategy::Centralized, Scheduling::PlanBased),
-        (Strategy::Distributed, Scheduling::AuctionBased),
-        (Strategy::Hybrid, Scheduling::AuctionBased),
-    ];
-    ways.into_iter().flat_map(move |(strategy, scheduling)| {
-        let mut plain = Config::new(NodeId::from_u128(100));
-        plain.keep = Duration::from_secs(3_600);
-        (plain.strategy, plain.scheduling) = (strategy, scheduling);
-        let mut shared = plain.clone();
-        for (k, x) in chargers.iter().enumerate() {
-            plain.chargers.push(at(*x));
-            let mut plug = Resource::new(format!("plug-{k}"), Kind::Charger);
-            plug.stops = vec![at(*x)];
-            shared.resources.push(plug);
-        }
-        [plain, shared]
-    })
+    strategies::configs(NodeId::from_u128(100))
+        .into_iter()
+        .flat_map(move |mut plain| {
+            plain.keep = Duration::from_secs(3_600);
+            let mut shared = plain.clone();
+            for (k, x) in chargers.iter().enumerate() {
+                plain.chargers.push(at(*x));
+                let mut plug = Resource::new(format!("plug-{k}"), Kind::Charger);
+                plug.stops = vec![at(*x)];
+                shared.resources.push(plug);
+            }
+            [plain, shared]
+        })
 }
 
 /// What the body of robot 1 did, and why tasks were not sold.

@@ -6,29 +6,16 @@ use std::time::Duration;
 use fleet_core::sim::{Arrivals, Faults, Happening, Observer, Setup, Sim};
 use fleet_core::{
     Action, BatterySpec, Config, Decline, Estimate, EstimateError, Euclidean, Event, NodeId, OwnPrice,
-    OwnTerm, Phase, Place, PriceList, Pricing, Robot, RobotId, RobotSpec, Scheduling, Stop, Strategy, Task,
-    TaskId, TaskSpec, Time, Unfit, UtcTime, Waiting,
+    OwnTerm, Phase, Place, PriceList, Pricing, Robot, RobotId, RobotSpec, Stop, Strategy, Task, TaskId,
+    TaskSpec, Time, Unfit, UtcTime, Waiting,
 };
 use rand::rngs::Xoshiro256PlusPlus;
 use rand::{RngExt, SeedableRng};
 
 use crate::effort::pick;
+use crate::strategies::configs;
 
 const CHIEF: NodeId = NodeId::from_u128(100);
-
-fn configs() -> [Config; 4] {
-    let ways = [
-        (Strategy::Centralized, Scheduling::AuctionBased),
-        (Strategy::Centralized, Scheduling::PlanBased),
-        (Strategy::Distributed, Scheduling::AuctionBased),
-        (Strategy::Hybrid, Scheduling::AuctionBased),
-    ];
-    ways.map(|(strategy, scheduling)| Config {
-        strategy,
-        scheduling,
-        ..Config::new(CHIEF)
-    })
-}
 
 fn way_of(config: &Config) -> String {
     format!("{:?} {:?}", config.strategy, config.scheduling)
@@ -118,7 +105,7 @@ fn finish(sim: &mut Sim, seen: &mut Seen) -> (f64, Vec<RobotId>) {
 #[test]
 fn a_robot_that_says_it_is_twenty_times_as_slow_does_not_hold_the_fleet_up() {
     let slow = Arc::new(PriceList::new().with_slowness(20.0).unwrap());
-    for config in configs() {
+    for config in configs(CHIEF) {
         for (seed, tasks) in [(1, 40), (2, 40), (3, 40), (4, 100)].into_iter().take(pick(1, 4)) {
             let without = finish(
                 &mut Sim::new(drawn(&config, seed, 4, tasks)).unwrap(),
@@ -144,7 +131,7 @@ fn a_robot_that_says_it_is_twenty_times_as_slow_does_not_hold_the_fleet_up() {
 
 #[test]
 fn each_action_goes_to_the_robots_that_are_good_at_it() {
-    for config in configs() {
+    for config in configs(CHIEF) {
         let mut sim = Sim::new(drawn(&config, 5, 4, 24)).unwrap();
         for k in 0..4 {
             sim.set_pricing(id(k), for_action(["weld", "pick"][k % 2], longer(120)));
@@ -163,7 +150,7 @@ fn each_action_goes_to_the_robots_that_are_good_at_it() {
 #[test]
 fn a_cost_or_a_time_moves_a_task_only_if_it_outweighs_the_longer_way() {
     let cost = |cost| OwnPrice::new().with_cost(cost);
-    for config in configs() {
+    for config in configs(CHIEF) {
         for (price, winner) in [(cost(15.0), 0), (cost(30.0), 1), (longer(15), 0), (longer(30), 1)] {
             let mut sim = on_a_line(&config, &[0.0, 30.0], vec![task(0, Place::at(5.0, 0.0), "pick")]);
             sim.set_pricing(id(0), for_action("pick", price.clone()));
@@ -197,7 +184,7 @@ impl Pricing for Changing {
 
 #[test]
 fn tasks_wait_with_the_reason_while_their_only_robot_declines_and_no_longer() {
-    for config in configs() {
+    for config in configs(CHIEF) {
         let tasks = (0..30).map(|k| task(k, Place::at(k as f64, 0.0), "weld"));
         let (mut sim, mut seen) = (on_a_line(&config, &[0.0], tasks.collect()), Seen::default());
         let pricing = Arc::new(Changing(Mutex::new(OwnPrice::declined("the torch\x1b is cold"))));
@@ -247,7 +234,7 @@ impl Pricing for Absurd {
 
 #[test]
 fn absurd_prices_of_all_robots_on_a_lossy_network_cost_only_time() {
-    for config in configs() {
+    for config in configs(CHIEF) {
         let mut setup = drawn(&config, 6, 3, 10);
         setup.faults = Faults {
             loss: 0.1,
@@ -266,7 +253,7 @@ fn absurd_prices_of_all_robots_on_a_lossy_network_cost_only_time() {
 
 #[test]
 fn own_time_counts_for_the_battery() {
-    for config in configs() {
+    for config in configs(CHIEF) {
         let mut near = spec(0, Place::at(0.0, 0.0));
         near.battery = Some(BatterySpec {
             capacity: 100.0,
@@ -302,7 +289,7 @@ fn estimate(sim: &mut Sim, task: Task) -> Estimate {
 
 #[test]
 fn an_estimate_submits_nothing_and_foretells_the_robot_and_the_end() {
-    for config in configs() {
+    for config in configs(CHIEF) {
         let mut sim = on_a_line(
             &config,
             &[0.0, 20.0, 38.0, 90.0],

@@ -7,26 +7,14 @@ use std::time::Duration;
 use fleet_core::sim::{Arrivals, Doing, Happening, Observer, Setup, Sim};
 use fleet_core::{
     Condition, Config, Euclidean, Load, Node, NodeId, OwnPrice, Phase, Place, Pricing, Priority, Robot,
-    RobotId, RobotSpec, Scheduling, Stop, Strategy, Task, TaskId, TaskSpec, Time, UtcTime, Waiting,
+    RobotId, RobotSpec, Stop, Strategy, Task, TaskId, TaskSpec, Time, UtcTime, Waiting,
 };
+
+use crate::strategies::configs;
 
 const CHIEF: NodeId = NodeId::from_u128(100);
 const A: RobotId = RobotId::from_u128(1);
 const B: RobotId = RobotId::from_u128(2);
-
-fn configs() -> [Config; 4] {
-    let ways = [
-        (Strategy::Centralized, Scheduling::AuctionBased),
-        (Strategy::Centralized, Scheduling::PlanBased),
-        (Strategy::Distributed, Scheduling::AuctionBased),
-        (Strategy::Hybrid, Scheduling::AuctionBased),
-    ];
-    ways.map(|(strategy, scheduling)| Config {
-        strategy,
-        scheduling,
-        ..Config::new(CHIEF)
-    })
-}
 
 const fn id(k: u128) -> TaskId {
     TaskId::from_u128(k)
@@ -152,7 +140,7 @@ fn with_overrun(config: Config, places: &[f64], mut tasks: Vec<(u64, Task)>) -> 
 
 #[test]
 fn new_tasks_go_to_an_idle_robot_while_the_nearer_one_overruns() {
-    for config in configs() {
+    for config in configs(CHIEF) {
         let tasks = [(2, Priority::Normal), (3, Priority::High)];
         let tasks = tasks.map(|(k, priority)| (30, task(k, priority, &[stop(4.0, 1)])));
         let mut site = with_overrun(config, &[0.0, 26.0], tasks.into());
@@ -164,7 +152,7 @@ fn new_tasks_go_to_an_idle_robot_while_the_nearer_one_overruns() {
 
 #[test]
 fn an_overdue_robot_gives_back_the_most_urgent_task_first() {
-    for config in configs() {
+    for config in configs(CHIEF) {
         let queued = |k, priority| (10, task(k, priority, &[stop(1.0, 1)]));
         let tasks = vec![
             (0, task(1, Priority::Normal, &[stop(0.0, 20)])),
@@ -190,7 +178,7 @@ fn an_overdue_robot_gives_back_the_most_urgent_task_first() {
 
 #[test]
 fn the_overrun_is_named_and_counts_in_estimates() {
-    for config in configs() {
+    for config in configs(CHIEF) {
         let mut site = with_overrun(config, &[0.0], Vec::new());
         site.run_to(28);
         let asked = task(2, Priority::Low, &[stop(4.0, 1)]);
@@ -219,7 +207,7 @@ fn the_overrun_is_named_and_counts_in_estimates() {
 
 #[test]
 fn a_task_for_one_robot_stays_with_it_however_overdue_it_is() {
-    for config in configs() {
+    for config in configs(CHIEF) {
         let own = Task::new(spec(2, Priority::Critical, &[stop(4.0, 1)]).only_for(A)).unwrap();
         let mut site = with_overrun(config, &[0.0, 26.0], vec![(60, own)]);
         site.run_to(100);
@@ -229,7 +217,7 @@ fn a_task_for_one_robot_stays_with_it_however_overdue_it_is() {
 
 #[test]
 fn another_robot_takes_over_from_one_that_cannot_move() {
-    for config in configs() {
+    for config in configs(CHIEF) {
         let tasks = vec![
             (10, task(1, Priority::Normal, &[stop(5.0, 1)])),
             (120, task(2, Priority::Critical, &[stop(-5.0, 1)])),
@@ -253,7 +241,7 @@ fn another_robot_takes_over_from_one_that_cannot_move() {
 
 #[test]
 fn a_robot_that_cannot_move_keeps_trying_if_no_other_can_take_over() {
-    for config in configs() {
+    for config in configs(CHIEF) {
         let mut site = Site::new(
             config,
             &[0.0],
@@ -272,7 +260,7 @@ fn a_robot_that_cannot_move_keeps_trying_if_no_other_can_take_over() {
 
 #[test]
 fn an_early_robot_keeps_off_its_stop_and_arrives_in_time() {
-    for (config, metres) in configs()
+    for (config, metres) in configs(CHIEF)
         .into_iter()
         .flat_map(|it| [(it.clone(), 10.0), (it, 100.0)])
     {
@@ -288,7 +276,7 @@ fn an_early_robot_keeps_off_its_stop_and_arrives_in_time() {
 
 #[test]
 fn a_robot_waits_aside_for_its_team_and_does_not_delay_it() {
-    for config in configs() {
+    for config in configs(CHIEF) {
         let member = |k, fellow, x, robot| {
             let mut spec = spec(k, Priority::Normal, &[stop(x, 5)]).only_for(robot);
             spec.team = vec![id(fellow)];
@@ -319,7 +307,7 @@ fn with_urgent_task(config: Config, places: &[f64], slow: Task) -> Site {
 
 #[test]
 fn a_more_urgent_task_interrupts_work_that_allows_it_and_the_work_goes_on() {
-    for config in configs() {
+    for config in configs(CHIEF) {
         let count = task(1, Priority::Low, &[stop(0.0, 5), stop(1.0, 600)]);
         let site = with_urgent_task(config, &[0.0], count.interruptible(2).unwrap());
         site.assert_begun(2, A, 33.0..36.0);
@@ -333,7 +321,7 @@ fn a_more_urgent_task_interrupts_work_that_allows_it_and_the_work_goes_on() {
 
 #[test]
 fn the_leader_interrupts_a_near_robot_rather_than_wait_for_a_far_one() {
-    for config in configs()
+    for config in configs(CHIEF)
         .into_iter()
         .filter(|it| it.strategy != Strategy::Distributed)
     {
@@ -345,7 +333,7 @@ fn the_leader_interrupts_a_near_robot_rather_than_wait_for_a_far_one() {
 
 #[test]
 fn work_that_overruns_is_interrupted_too() {
-    for config in configs() {
+    for config in configs(CHIEF) {
         let slow = task(1, Priority::Low, &[stop(0.0, 35)]).interruptible(1).unwrap();
         let tasks = vec![(0, slow), (33, task(2, Priority::Critical, &[stop(4.0, 1)]))];
         let mut site = Site::new(config, &[0.0], tasks);
@@ -357,7 +345,7 @@ fn work_that_overruns_is_interrupted_too() {
 
 #[test]
 fn work_goes_on_until_the_robot_must_set_out_and_a_stop_that_it_passes_meanwhile_counts() {
-    for config in configs() {
+    for config in configs(CHIEF) {
         for (interruptible, begun) in [(2, 300.0..301.0), (1, 700.0..715.0)] {
             let count = task(1, Priority::Low, &[stop(0.0, 100), stop(1.0, 600)]);
             let mut booked = spec(2, Priority::High, &[stop(4.0, 1)]);
@@ -388,7 +376,7 @@ fn a_load_a_step_that_cannot_be_undone_and_a_plain_task_are_not_interrupted() {
         (&[stop(0.0, 1), stop(0.0, 600)], 1),
         (&[stop(0.0, 600)], 0),
     ];
-    for config in configs() {
+    for config in configs(CHIEF) {
         for (stops, interruptible) in cases {
             let slow = task(1, Priority::Low, stops)
                 .interruptible(interruptible)

@@ -126,7 +126,6 @@ fn change_in_storm(storm: &Storm) -> (usize, usize) {
 
 #[test]
 fn a_confirmed_change_holds_in_storms() {
-    let seeds = std::env::var("CHANGE_STORMS").map_or(4, |count| count.parse().unwrap());
     // With three invited robots, those that choose get shortlists.
     let fleets = [
         (Strategy::Centralized, None),
@@ -135,7 +134,7 @@ fn a_confirmed_change_holds_in_storms() {
     ];
     for (strategy, invited) in fleets.into_iter().take(pick(1, 3)) {
         let (mut done, mut refused) = (0, 0);
-        for seed in 0..seeds {
+        for seed in 0..4 {
             let scale = Scale {
                 robots: 5,
                 tasks: 12,

@@ -6,9 +6,10 @@ use fleet_core::resource::{Kind, Resource};
 use fleet_core::sim::{Arrivals, Doing, Happening, Observer, Setup, Sim};
 use fleet_core::{
     BatterySpec, Condition, Config, Euclidean, Event, Node, NodeId, Place, Priority, Robot, RobotId,
-    RobotSpec, Scheduling, Stop, Strategy, Task, TaskId, TaskSpec, Time,
+    RobotSpec, Stop, Task, TaskId, TaskSpec, Time,
 };
 
+use crate::strategies;
 use crate::testbed::Testbed;
 
 const CHIEF: NodeId = NodeId::from_u128(100);
@@ -19,19 +20,11 @@ const fn id(k: usize) -> RobotId {
 
 /// Each way of giving tasks, with one charger at the origin.
 fn configs() -> [Config; 4] {
-    let ways = [
-        (Strategy::Centralized, Scheduling::AuctionBased),
-        (Strategy::Centralized, Scheduling::PlanBased),
-        (Strategy::Distributed, Scheduling::AuctionBased),
-        (Strategy::Hybrid, Scheduling::AuctionBased),
-    ];
     let mut plug = Resource::new("plug", Kind::Charger);
     plug.stops = vec![Place::at(0.0, 0.0)];
-    ways.map(|(strategy, scheduling)| Config {
-        strategy,
-        scheduling,
+    strategies::configs(CHIEF).map(|config| Config {
         resources: vec![plug.clone()],
-        ..Config::new(CHIEF)
+        ..config
     })
 }
 

@@ -394,7 +394,6 @@ fn work_of_changing_fleet(config: Config, robots: u128, minutes: u128) -> usize 
 
 #[test]
 fn robots_of_which_one_is_replaced_each_minute_work_as_with_servers() {
-    let minutes = std::env::var("FLEET_MINUTES").map_or(4, |minutes| minutes.parse().unwrap());
     let robots = pick(8, 50);
     for strategy in [Strategy::Centralized, Strategy::Distributed] {
         let alone = Config { strategy, ..config() };
@@ -403,7 +402,7 @@ fn robots_of_which_one_is_replaced_each_minute_work_as_with_servers() {
             witnesses,
             ..alone.clone()
         };
-        let [alone, served] = [alone, served].map(|config| work_of_changing_fleet(config, robots, minutes));
+        let [alone, served] = [alone, served].map(|config| work_of_changing_fleet(config, robots, 4));
         println!("{strategy:?}: {alone} tasks without servers, {served} with");
         assert!(alone * 10 >= served * 9, "{strategy:?}: {alone} and {served}");
     }

@@ -6,9 +6,11 @@ use fleet_core::movement::{Closure, FloorOrder, Ground, Roadmap, Rules, Walls};
 use fleet_core::sim::{Arrivals, Blocker, BodyModel, Breakdown, Setup, Sim};
 use fleet_core::travel::{Dynamics, Euclidean, GridMap, GridTravel};
 use fleet_core::{
-    Blockage, Condition, Config, Load, Node, NodeId, Phase, Place, Point, Robot, RobotId, RobotSpec, Stop,
+    Blockage, Condition, Config, Load, NodeId, Phase, Place, Point, Robot, RobotId, RobotSpec, Stop,
     Strategy, SubmitError, Task, TaskId, TaskSpec, Time, Waiting,
 };
+
+use crate::movement::floor::chief;
 
 const STRATEGIES: [Strategy; 3] = [Strategy::Centralized, Strategy::Distributed, Strategy::Hybrid];
 const CHIEF: NodeId = NodeId::from_u128(100);
@@ -99,10 +101,6 @@ fn close(sim: &mut Sim, at: Spot) {
 
 fn open(sim: &mut Sim) {
     assert!(sim.order_floor(&FloorOrder::Open("spill".into()), &mut ()));
-}
-
-fn chief(sim: &Sim) -> &Node {
-    sim.nodes().next().unwrap()
 }
 
 /// The phase of a task, and its robot.

@@ -10,7 +10,7 @@ use fleet_core::{
     Time,
 };
 
-fn braking() -> BodyModel {
+pub(crate) fn braking() -> BodyModel {
     BodyModel::new(Dynamics::new(0.5, 1.5).unwrap())
 }
 

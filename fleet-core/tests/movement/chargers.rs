@@ -4,7 +4,10 @@ use fleet_core::movement::{Closure, FloorOrder, Footprint, Ground, Roadmap, Rule
 use fleet_core::resource::{Kind, Resource};
 use fleet_core::sim::{Arrivals, Breakdown, Doing, Setup, Sim};
 use fleet_core::travel::{GridMap, GridTravel};
-use fleet_core::{BatterySpec, Config, NodeId, Place, Point, Robot, RobotId, RobotSpec, Strategy, Time};
+use fleet_core::{BatterySpec, Config, NodeId, Place, Point, Robot, RobotSpec, Strategy, Time};
+
+use crate::movement::floor::id;
+use crate::strategies::cases;
 
 /// The rows at which the wall of the left room is open.
 const ONE_GAP: &[u32] = &[1];
@@ -14,17 +17,6 @@ const START: Point = Point::new(7.5, 1.5);
 /// The chargers. The near one is in the left room.
 const NEAR: Point = Point::new(1.5, 1.5);
 const FAR: Point = Point::new(16.5, 1.5);
-
-fn cases() -> impl Iterator<Item = (Strategy, bool)> {
-    let strategies = [Strategy::Centralized, Strategy::Distributed, Strategy::Hybrid];
-    strategies
-        .into_iter()
-        .flat_map(|strategy| [(strategy, false), (strategy, true)])
-}
-
-const fn id(robot: usize) -> RobotId {
-    RobotId::from_u128(robot as u128 + 1)
-}
 
 /// All robots must charge. One that starts in the gap breaks down at once.
 fn site((strategy, are_resources): (Strategy, bool), gaps: &[u32], starts: &[Point]) -> Sim {

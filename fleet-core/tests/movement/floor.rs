@@ -12,6 +12,8 @@ use fleet_core::{
     Stop, Task, TaskId, TaskSpec, Time, Waiting,
 };
 
+use crate::wire::golden::hex;
+
 /// Two rooms and a corridor. The cell in column `x` of row `y` is `(x, y)`.
 const ROOMS: [&str; 3] = ["...@@@...", ".........", "...@@@..."];
 const CHIEF: NodeId = NodeId::from_u128(100);
@@ -33,7 +35,7 @@ fn rules() -> Rules {
     Rules::new(Roadmap::of_grid(&grid(), 0.4).unwrap(), 0.1).unwrap()
 }
 
-const fn id(robot: usize) -> RobotId {
+pub(crate) const fn id(robot: usize) -> RobotId {
     RobotId::from_u128(robot as u128 + 1)
 }
 
@@ -74,7 +76,7 @@ fn finish(sim: &mut Sim) {
     assert_eq!(sim.overlaps().unwrap().count, 0);
 }
 
-fn chief(sim: &Sim) -> &Node {
+pub(crate) fn chief(sim: &Sim) -> &Node {
     sim.nodes().next().unwrap()
 }
 
@@ -328,10 +330,6 @@ fn robots_plan_with_the_delay_that_the_leader_measures() {
         free > 0.85 && (0.45..=0.5).contains(&stalled),
         "{free}, {stalled}"
     );
-}
-
-fn hex(bytes: &[u8]) -> String {
-    bytes.iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
 #[test]

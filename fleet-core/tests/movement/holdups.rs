@@ -7,9 +7,11 @@ use fleet_core::movement::{Closure, FloorOrder, Roadmap, RoadmapBuilder, Rules};
 use fleet_core::sim::{Arrivals, Happening, Observer, Setup, Sim};
 use fleet_core::travel::{Euclidean, GridMap, GridTravel, Travel};
 use fleet_core::{
-    Config, Event, Holdup, NodeId, Phase, Place, Point, Robot, RobotId, RobotSpec, Scheduling, Stop,
-    Strategy, Task, TaskId, TaskSpec, Time,
+    Config, Event, Holdup, NodeId, Phase, Place, Point, Robot, RobotId, RobotSpec, Stop, Task, TaskId,
+    TaskSpec, Time,
 };
+
+use crate::strategies::configs;
 
 const CHIEF: NodeId = NodeId::from_u128(100);
 const TASK: TaskId = TaskId::from_u128(0);
@@ -18,7 +20,7 @@ const fn robot(k: usize) -> RobotId {
     RobotId::from_u128(k as u128 + 1)
 }
 
-fn cell(column: u32, row: u32) -> Point {
+pub(crate) fn cell(column: u32, row: u32) -> Point {
     Point::new(f64::from(column) + 0.5, f64::from(row) + 0.5)
 }
 
@@ -101,19 +103,10 @@ impl Observer for Bids {
 
 #[test]
 fn the_far_robot_gets_the_task_when_the_near_one_must_go_around_a_closure() {
-    let kinds = [
-        (Strategy::Centralized, Scheduling::AuctionBased),
-        (Strategy::Centralized, Scheduling::PlanBased),
-        (Strategy::Distributed, Scheduling::AuctionBased),
-        (Strategy::Hybrid, Scheduling::AuctionBased),
-    ];
-    for (strategy, scheduling) in kinds {
+    for (k, config) in configs(CHIEF).into_iter().enumerate() {
+        let (strategy, scheduling) = (config.strategy, config.scheduling);
         for is_closed in [false, true] {
-            let config = Config {
-                strategy,
-                scheduling,
-                ..Config::new(CHIEF)
-            };
+            let config = config.clone();
             let robots = [(cell(3, 0), 1.0), (cell(15, 0), 1.0)];
             let (mut sim, mut bids) = (
                 site(config, ring(), &robots, vec![(10, errand(0, cell(7, 0), 0))]),
@@ -132,7 +125,7 @@ fn the_far_robot_gets_the_task_when_the_near_one_must_go_around_a_closure() {
                 expected,
                 "{strategy:?} {scheduling:?}"
             );
-            if (strategy, scheduling) == kinds[0] {
+            if k == 0 {
                 // The ring is 34 m long, so the way is 30 m and not 4 m.
                 let detours = bids.holdups.iter().map(|(robot, holdup)| (*robot, holdup.detour));
                 assert_eq!(

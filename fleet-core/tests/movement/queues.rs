@@ -9,6 +9,8 @@ use fleet_core::{
     Config, NodeId, Place, Point, Priority, Robot, RobotId, RobotSpec, Stop, Task, TaskId, TaskSpec, Time,
 };
 
+use crate::movement::holdups::cell;
+
 /// What one robot does.
 struct Errand {
     start: Point,
@@ -71,10 +73,6 @@ fn run(roadmap: Roadmap, errands: Vec<Errand>) -> (f64, Vec<RobotId>) {
     assert!(sim.run(Time::from_secs(2000), &mut log), "{:?}", sim.floor());
     assert_eq!(sim.overlaps().unwrap().count, 0);
     (sim.now().since(Time::ZERO).as_secs_f64(), log.workers)
-}
-
-fn cell(column: u32, row: u32) -> Point {
-    Point::new(f64::from(column) + 0.5, f64::from(row) + 0.5)
 }
 
 /// Ten columns and five rows. The middle row goes on for four cells, as a dead end.

@@ -5,14 +5,16 @@ use std::time::Duration;
 use fleet_core::drive::Standstill;
 use fleet_core::movement::{Footprint, Ground, Roadmap, Rules, Walls};
 use fleet_core::resource::{Kind, Region, Resource};
-use fleet_core::sim::{Arrivals, Blocker, BodyModel, Setup, Sim};
-use fleet_core::travel::{Dynamics, GridMap, GridTravel};
+use fleet_core::sim::{Arrivals, Blocker, Setup, Sim};
+use fleet_core::travel::{GridMap, GridTravel};
 use fleet_core::{
     Ability, Blockage, Config, Load, NodeId, Phase, Place, Point, Robot, RobotId, RobotSpec, Stop, Task,
     TaskId, TaskSpec, Time, Waiting,
 };
 
 use crate::effort::pick;
+use crate::movement::bodies::braking;
+use crate::movement::floor::id;
 
 type Spot = (f64, f64);
 
@@ -39,10 +41,6 @@ const ONE_GAP: [&str; 5] = [
 
 const fn point((x, y): Spot) -> Point {
     Point::new(x, y)
-}
-
-const fn id(robot: usize) -> RobotId {
-    RobotId::from_u128(robot as u128 + 1)
 }
 
 fn sized(radius: f64) -> Footprint {
@@ -155,10 +153,6 @@ fn metres(trace: &[Vec<Point>], robot: usize) -> f64 {
         .windows(2)
         .map(|pair| pair[0][robot].distance(pair[1][robot]))
         .sum()
-}
-
-fn braking() -> BodyModel {
-    BodyModel::new(Dynamics::new(0.5, 1.5).unwrap())
 }
 
 #[test]

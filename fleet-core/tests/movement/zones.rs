@@ -10,9 +10,7 @@ use fleet_core::{
     Config, NodeId, Phase, Place, Point, Robot, RobotId, RobotSpec, Stop, Task, TaskId, TaskSpec, Time,
 };
 
-fn cell(column: u32, row: u32) -> Point {
-    Point::new(f64::from(column) + 0.5, f64::from(row) + 0.5)
-}
+use crate::movement::holdups::cell;
 
 /// The zones cover the columns 6 to 8, and 9 to 11. Each robot has its start, and one task with these stops.
 /// Returns whether the first robot is done within these `seconds`. Its task comes after half a minute.

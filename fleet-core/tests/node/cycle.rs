@@ -126,11 +126,11 @@ fn failures_are_counted_by_all_and_end_a_task_across_a_failover() {
 
 type Moment = fn(&Fleet) -> bool;
 
-fn is_claim(message: &Message) -> bool {
+pub(crate) fn is_claim(message: &Message) -> bool {
     matches!(message, Message::Heartbeat(beat) if !beat.claims.is_empty())
 }
 
-fn is_started(message: &Message) -> bool {
+pub(crate) fn is_started(message: &Message) -> bool {
     matches!(
         message,
         Message::Report {
@@ -140,7 +140,7 @@ fn is_started(message: &Message) -> bool {
     )
 }
 
-fn said(fleet: &Fleet, kind: fn(&Message) -> bool) -> bool {
+pub(crate) fn said(fleet: &Fleet, kind: fn(&Message) -> bool) -> bool {
     fleet.said.iter().any(|(_, message)| kind(message))
 }
 

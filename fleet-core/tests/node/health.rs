@@ -4,9 +4,10 @@ use std::time::Duration;
 
 use fleet_core::health::{Effect, Level, Monitor, Restriction, Rule, Status, Summary, Threshold};
 use fleet_core::message::Message;
-use fleet_core::{Ability, Config, Euclidean, Report, Scheduling, Strategy, TaskSpec, Time};
+use fleet_core::{Ability, Euclidean, Report, Strategy, TaskSpec, Time};
 
 use crate::node::fleet::{CHIEF, Fleet, Order, robot, task, task_id};
+use crate::strategies::configs;
 
 fn gpu() -> Ability {
     Ability::new("gpu").unwrap()
@@ -20,16 +21,8 @@ fn gpu_task(k: u128) -> TaskSpec {
 
 /// For each way to decide: a fleet in which robot 1 is at the tasks, and robot 2 is far away.
 fn fleets() -> impl Iterator<Item = Fleet> {
-    let ways = [
-        (Strategy::Centralized, Scheduling::AuctionBased),
-        (Strategy::Centralized, Scheduling::PlanBased),
-        (Strategy::Distributed, Scheduling::AuctionBased),
-        (Strategy::Hybrid, Scheduling::AuctionBased),
-    ];
-    ways.into_iter().map(|way| {
-        println!("{way:?}");
-        let mut config = Config::new(CHIEF);
-        (config.strategy, config.scheduling) = way;
+    configs(CHIEF).into_iter().map(|config| {
+        println!("{:?}", (config.strategy, config.scheduling));
         let mut robots = [robot(1, 0.0), robot(2, 500.0)];
         robots
             .iter_mut()

@@ -6,29 +6,12 @@ use fleet_core::ledger::Phase;
 use fleet_core::message::{Between, Message, News};
 use fleet_core::{Event, NodeId, Report, SubmitError, Task, Waiting};
 
+use crate::node::cycle::{is_claim, is_started, said};
 use crate::node::fleet::{CHIEF, Fleet, Order, robot, robot_id, task, task_id};
 use crate::node::witnesses::witness;
 
 fn is_done(message: &Message) -> bool {
     matches!(message, Message::Report { news: News::Done, .. })
-}
-
-fn is_started(message: &Message) -> bool {
-    matches!(
-        message,
-        Message::Report {
-            news: News::Started,
-            ..
-        }
-    )
-}
-
-fn is_claim(message: &Message) -> bool {
-    matches!(message, Message::Heartbeat(beat) if !beat.claims.is_empty())
-}
-
-fn said(fleet: &Fleet, kind: fn(&Message) -> bool) -> bool {
-    fleet.said.iter().any(|(_, message)| kind(message))
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! How long things take that people wait for, and how many messages, beside what was promised.
 //!
-//! 200 seeds; 1,000 with `FLEET_TIMING=full`. With `--nocapture` the figures are printed.
+//! With `--nocapture` the figures are printed.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -20,10 +20,7 @@ use crate::effort::pick;
 const DELAYS: (Duration, Duration) = (Duration::from_millis(2), Duration::from_millis(50));
 
 fn seeds() -> u64 {
-    match std::env::var("FLEET_TIMING") {
-        Ok(how) if how == "full" => 1_000,
-        _ => pick(20, 200),
-    }
+    pick(20, 200)
 }
 
 /// When the task of a run is submitted: all robots have joined.

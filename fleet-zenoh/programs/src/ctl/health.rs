@@ -101,10 +101,7 @@ fn show_fleet(health: &protocol::Health) {
     );
     let unreported: Vec<String> = health.unreported.iter().flatten().map(text).collect();
     if !unreported.is_empty() {
-        outln!(
-            "\nno reports (switched off, or an earlier build): {}",
-            unreported.join(", ")
-        );
+        outln!("\nno reports (switched off): {}", unreported.join(", "));
     }
 }
 

@@ -25,8 +25,7 @@ fn with_slow_robot(name: &str, more: &str) -> Fleet {
 fn load(fleet: &Fleet, on_loss: Option<&str>) {
     let stops = json!([{"x": 1, "y": 0, "load": [10]}, {"x": 300, "y": 0, "load": [-10]}]);
     let task = json!({"id": "box", "stops": stops, "on_loss": on_loss});
-    let output = fleet.ctl_with(&["submit"], &task.to_string());
-    assert!(output.status.success(), "{}", err(&output));
+    fleet.submit(&task.to_string());
     until("it has the load", || {
         (listed(fleet)["stops_done"] == 1).then_some(())
     });

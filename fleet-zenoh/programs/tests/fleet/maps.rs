@@ -47,12 +47,6 @@ fn add_robot(fleet: &mut Fleet, id: &str, flags: &[&str]) {
     });
 }
 
-#[track_caller]
-fn submit(fleet: &Fleet, tasks: &str) {
-    let output = fleet.ctl_with(&["submit"], tasks);
-    assert!(output.status.success(), "{}", err(&output));
-}
-
 /// The robot that does the task.
 #[track_caller]
 fn done_by(fleet: &Fleet, task: &str) -> String {
@@ -79,7 +73,7 @@ fn after_driving(fleet: &Fleet, metres: f64) -> Value {
 fn a_robot_gets_the_map_and_drives_around_the_wall() {
     let mut fleet = fleet_on("map-wall", &sample("hall.yaml"));
     add_robot(&mut fleet, "a", &["--at", "-0.25,-2.75", "--speed", "4"]);
-    submit(&fleet, "id,x,y\nbehind,0.75,-2.75");
+    fleet.submit("id,x,y\nbehind,0.75,-2.75");
     until("it is done", || {
         let status = &fleet.status();
         let [x, y] = ["x", "y"].map(|axis| status["robots"][0][axis].as_f64().unwrap());
@@ -90,7 +84,7 @@ fn a_robot_gets_the_map_and_drives_around_the_wall() {
 
     // In a straight line, `a` is nearer.
     add_robot(&mut fleet, "b", &["--at", "-4.25,-2.75", "--speed", "4"]);
-    submit(&fleet, "id,x,y\nbefore,-0.25,-2.75");
+    fleet.submit("id,x,y\nbefore,-0.25,-2.75");
     assert_eq!(done_by(&fleet, "before"), "b");
     let said = err(&fleet.ctl_with(&["submit"], "id,x,y\nwall,0.25,0"));
     assert!(said.contains("is on an obstacle"), "{said}");
@@ -103,7 +97,7 @@ fn drive(prefix: &str, trips: &[(PathBuf, &str, Value, f64)]) {
             scope.spawn(move || {
                 let mut fleet = fleet_on(&format!("{prefix}-{k}"), map);
                 add_robot(&mut fleet, "a", &[start, "--speed", "1000"]);
-                submit(&fleet, &json!({ "id": "t", "stops": [stop] }).to_string());
+                fleet.submit(&json!({ "id": "t", "stops": [stop] }).to_string());
                 done_by(&fleet, "t");
                 after_driving(&fleet, *metres);
             });
@@ -156,13 +150,13 @@ fn fleets_drive_the_shortest_ways_of_published_maps() {
 fn tasks_name_places_and_levels_and_lists_show_them() {
     let mut fleet = fleet_on("map-names", &sample("floors.toml"));
     add_robot(&mut fleet, "a", &["--site", "dock"]);
-    submit(&fleet, "id;site;to_x;to_y;to_level\nup;BÜRO;-3,25;0,75;upper");
+    fleet.submit("id;site;to_x;to_y;to_level\nup;BÜRO;-3,25;0,75;upper");
     done_by(&fleet, "up");
     let robot = after_driving(&fleet, 2.0 + 7.0 + 3.0 + 1.0);
     assert_eq!(json!([robot["level"], robot["x"]]), json!(["upper", -3.25]));
     let list = out(&fleet.ctl(&["list"]));
     assert!(list.contains("Büro (-3.25, 0.75, upper)"), "{list}");
-    submit(&fleet, &fleet.json(&["list"]).to_string());
+    fleet.submit(&fleet.json(&["list"]).to_string());
     assert_eq!(
         fleet.json(&["halt", "--region=-4,0,-3,1"])["robots"],
         json!(["a"])
@@ -207,7 +201,7 @@ fn robots_with_certificates_follow_the_orchestrator_to_a_large_map() {
     until("the robot has the map", || {
         fs::read(&kept).ok().filter(|bytes| bytes.len() > 50_000)
     });
-    submit(&fleet, "id,site\nt,8000");
+    fleet.submit("id,site\nt,8000");
     done_by(&fleet, "t");
     after_driving(&fleet, 33.0);
 }
@@ -275,7 +269,7 @@ fn a_body_of_ones_own_stays_on_its_level_and_gets_headings() {
     let robot =
         std::thread::spawn(move || fleet_deploy::robot::serve(&settings, &map, |_| body, None, &STOP));
     until("it has joined", || (fleet.alive() == 1).then_some(()));
-    submit(&fleet, "id,site\ndown,dock\nup,Büro");
+    fleet.submit("id,site\ndown,dock\nup,Büro");
     let goal = goals.recv_timeout(Duration::from_secs(60)).unwrap().unwrap();
     assert_eq!(
         (goal.point.x(), goal.point.y(), goal.heading),

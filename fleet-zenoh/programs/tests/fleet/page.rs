@@ -124,8 +124,7 @@ fn many_tasks_are_paged_by_urgency_and_counted() {
     let mut fleet = Fleet::new("page-tasks", 0);
     let address = serve(&mut fleet);
     let task = |k| json!({ "id": format!("t{k}"), "stops": [{ "x": k, "y": 0 }], "priority": if k == 777 { "high" } else { "low" } });
-    let output = fleet.ctl_with(&["submit"], &(0..1_010).map(task).collect::<Value>().to_string());
-    assert!(output.status.success(), "{}", err(&output));
+    fleet.submit(&(0..1_010).map(task).collect::<Value>().to_string());
     let view = |query| {
         until("it answers", || {
             Some(post(&address, "view", HOST, &query)).filter(|answer| answer.0 == 200)

@@ -76,8 +76,7 @@ fn an_estimate_foretells_the_robot_that_gets_the_task_by_the_prices_in_the_setti
 
         let mut pinned = task("lid", "drop");
         pinned["robot"] = "worn".into();
-        let output = fleet.ctl_with(&["submit"], &json!([pinned, task("box", "pick")]).to_string());
-        assert!(output.status.success(), "{}", err(&output));
+        fleet.submit(&json!([pinned, task("box", "pick")]).to_string());
         until("the box is picked", || {
             (fleet.task("box").0 == "done").then_some(())
         });
@@ -98,8 +97,7 @@ fn explain_shows_the_own_price_of_the_winner() {
         1,
         "robot.prices = { cost = 30, slowness = 2 }\n",
     );
-    let output = fleet.ctl_with(&["submit"], r#"{"id": "box", "stops": [{"x": 1, "y": 0}]}"#);
-    assert!(output.status.success(), "{}", err(&output));
+    fleet.submit(r#"{"id": "box", "stops": [{"x": 1, "y": 0}]}"#);
     until("it is done", || (fleet.task("box").0 == "done").then_some(()));
     let said = out(&fleet.ctl(&["explain", "box"]));
     assert!(said.contains("with its own price (cost 30"), "{said}");

@@ -311,6 +311,13 @@ impl Fleet {
         fed(command.args(["--timeout", "20"]).args(arguments), input)
     }
 
+    /// Submits these tasks, in JSON or CSV. The fleet must accept them.
+    #[track_caller]
+    pub(crate) fn submit(&self, tasks: &str) {
+        let output = self.ctl_with(&["submit"], tasks);
+        assert!(output.status.success(), "{}", err(&output));
+    }
+
     /// The JSON that it prints.
     #[track_caller]
     pub(crate) fn json(&self, arguments: &[&str]) -> Value {

@@ -32,8 +32,7 @@ fn until_says(fleet: &Fleet, line: &str, words: &str) -> String {
 
 fn submit(fleet: &Fleet, id: &str, robot: &str, x: f64, service: f64) {
     let task = json!({ "id": id, "robot": robot, "stops": [{ "x": x, "y": 0, "service": service }] });
-    let output = fleet.ctl_with(&["submit"], &task.to_string());
-    assert!(output.status.success(), "{}", err(&output));
+    fleet.submit(&task.to_string());
 }
 
 fn line_of<'a>(text: &'a str, name: &str) -> &'a str {

@@ -180,8 +180,7 @@ fn a_fleet_goes_on_with_its_certificates() {
         );
     }
     let fleet = Fleet::begin("recorded", 1, &folder, "tls", "");
-    let output = fleet.ctl_with(&["submit"], "id,x,y\nnew,2,2\n");
-    assert!(output.status.success(), "{}", err(&output));
+    fleet.submit("id,x,y\nnew,2,2\n");
     until("the task is done", || {
         (fleet.task("new").0 == "done").then_some(())
     });

@@ -114,6 +114,5 @@ pub(crate) fn start_robot(
 }
 
 fn submit(fleet: &Fleet, tasks: &serde_json::Value) {
-    let output = fleet.ctl_with(&["submit"], &tasks.to_string());
-    assert!(output.status.success(), "{}", err(&output));
+    fleet.submit(&tasks.to_string());
 }

@@ -4,7 +4,7 @@ use std::fs;
 
 use super::{SocketPath, appended, python, start_robot};
 use crate::effort::is_left_to_long_run;
-use crate::processes::{Fleet, Process, err, out, until, until_ok};
+use crate::processes::{Fleet, Process, out, until, until_ok};
 
 const STRATEGIES: [&str; 3] = ["centralized", "distributed", "hybrid"];
 
@@ -17,11 +17,6 @@ fn start(fleet: &Fleet, name: &str, x: &str) -> Option<(Process, Process, Socket
     body.arg(x).env("FLEET_BODY_SOCKET", &socket.0);
     let body = body.stdout(appended(&fleet.folder.join(name))).spawn();
     Some((robot, Process(body.unwrap()), socket))
-}
-
-fn submit(fleet: &Fleet, table: &str) {
-    let output = fleet.ctl_with(&["submit"], table);
-    assert!(output.status.success(), "{}", err(&output));
 }
 
 fn until_begun(fleet: &Fleet, robot: &str, wanted: &str) {
@@ -48,9 +43,9 @@ fn an_overrun_is_named_and_an_urgent_task_goes_to_the_idle_robot() {
             return;
         };
         until("both have joined", || (fleet.alive() == 2).then_some(()));
-        submit(&fleet, "id,x,y,service,robot\nslow,2,0,1,a\n");
+        fleet.submit("id,x,y,service,robot\nslow,2,0,1,a\n");
         until_begun(&fleet, "a", "begins slow\n");
-        submit(&fleet, "id,x,y,priority\nurgent,6,0,critical\n");
+        fleet.submit("id,x,y,priority\nurgent,6,0,critical\n");
         until_begun(&fleet, "b", "begins urgent\n");
         for command in ["list", "status"] {
             let shown = out(&fleet.ctl(&[command]));
@@ -70,12 +65,9 @@ fn a_critical_task_interrupts_work_that_its_table_marks() {
         let Some(_robot) = start(&fleet, "a", "2") else {
             return;
         };
-        submit(
-            &fleet,
-            "id,x,y,service,priority,interruptible\ncount,2,0,600,low,yes\n",
-        );
+        fleet.submit("id,x,y,service,priority,interruptible\ncount,2,0,600,low,yes\n");
         until_begun(&fleet, "a", "begins count\n");
-        submit(&fleet, "id,x,y,priority\nspill,6,0,critical\n");
+        fleet.submit("id,x,y,priority\nspill,6,0,critical\n");
         until_begun(&fleet, "a", "begins count\nbegins spill\nbegins count\n");
     }
 }

@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 
 use serde_json::json;
 
-use crate::processes::{Fleet, err, folder, out, until};
+use crate::processes::{Fleet, folder, out, until};
 use crate::traffic::TRAFFIC;
 
 pub(crate) const WORDS: &str = "a pallet is in the way";
@@ -155,8 +155,7 @@ impl Pallet {
             });
             let stop = |x, load| json!({"x": x, "y": 0.5, "load": [load], "service": 0.2});
             let task = json!({"id": "box", "on_loss": "ask", "stops": [stop(2.5, 1), stop(11.5, -1)]});
-            let output = fleet.ctl_with(&["submit"], &task.to_string());
-            assert!(output.status.success(), "{}", err(&output));
+            fleet.submit(&task.to_string());
             until("it is blocked", || {
                 vehicle.lock().unwrap().was_blocked.then_some(())
             });

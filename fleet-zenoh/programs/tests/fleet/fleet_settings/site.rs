@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 
 use super::fails;
 use crate::effort::is_left_to_long_run;
-use crate::processes::{Fleet, err, out, until, until_ok};
+use crate::processes::{Fleet, out, until, until_ok};
 
 const DOOR: &str = "resource.door = { kind = 'door', regions = [[-0.25, 1, 0.75, 3]] }";
 const ROUND: &str = "round.look = { when = '*/2 * * * * *', tasks = [{ id = 'gate', priority = 'critical', stops = [{ site = 'gate' }] }] }";
@@ -20,8 +20,7 @@ fn hall(name: &str, robots: usize) -> Fleet {
 
 #[track_caller]
 fn submit(fleet: &Fleet, tasks: impl IntoIterator<Item = Value>) {
-    let output = fleet.ctl_with(&["submit"], &Value::from_iter(tasks).to_string());
-    assert!(output.status.success(), "{}", err(&output));
+    fleet.submit(&Value::from_iter(tasks).to_string());
 }
 
 #[test]

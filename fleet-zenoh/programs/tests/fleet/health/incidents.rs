@@ -6,7 +6,7 @@ use serde_json::json;
 
 use super::Served;
 use crate::effort::is_left_to_long_run;
-use crate::processes::{Fleet, Process, err, folder};
+use crate::processes::{Fleet, Process, folder};
 
 #[test]
 fn a_wait_at_a_gate_a_halt_and_a_jam_are_metrics() {
@@ -40,8 +40,7 @@ fn a_wait_at_a_gate_a_halt_and_a_jam_are_metrics() {
         let stops =
             json!([{ "x": 0.5, "y": y, "load": [1] }, { "x": 6.5, "y": 2.5, "load": [-1], "service": 600 }]);
         let task = json!({ "id": robot, "robot": robot, "stops": stops });
-        let output = fleet.ctl_with(&["submit"], &task.to_string());
-        assert!(output.status.success(), "{}", err(&output));
+        fleet.submit(&task.to_string());
     };
     orchestrator.shows("robots", &["idle"], 2.0);
     send("a", 0.5);

@@ -117,8 +117,7 @@ impl Site {
 
     fn submit(&self, id: &str, needs: &[&str], service: f64) {
         let task = json!({ "id": id, "needs": needs, "stops": [{ "x": 0, "y": 0, "service": service }] });
-        let output = self.fleet.ctl_with(&["submit"], &task.to_string());
-        assert!(output.status.success(), "{}", err(&output));
+        self.fleet.submit(&task.to_string());
     }
 
     #[track_caller]

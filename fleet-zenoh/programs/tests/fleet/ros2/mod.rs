@@ -104,8 +104,7 @@ fn client(endpoint: &str) -> Session {
 
 #[track_caller]
 fn submit(fleet: &Fleet, tasks: &str) {
-    let output = fleet.ctl_with(&["submit"], tasks);
-    assert!(output.status.success(), "{}", err(&output));
+    fleet.submit(tasks);
 }
 
 #[track_caller]

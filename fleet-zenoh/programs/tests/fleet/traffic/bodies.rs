@@ -66,8 +66,7 @@ impl Site {
 
     fn submit(&self, id: &str, robot: &str, stops: &Value) {
         let task = json!({"id": id, "robot": robot, "stops": stops});
-        let output = self.fleet.ctl_with(&["submit"], &task.to_string());
-        assert!(output.status.success(), "{}", err(&output));
+        self.fleet.submit(&task.to_string());
     }
 
     fn send(&self, id: &str, robot: &str, [x, y]: [f64; 2], service: f64) {
