@@ -208,8 +208,8 @@ fn the_checker_finds_each_kind_of_fault() {
 
 #[test]
 fn moves_never_conflict_whatever_robots_do() {
-    let mut driven = 0;
-    for seed in 0..pick(18, 90) {
+    let (seeds, mut driven) = (pick(18, 90), 0);
+    for seed in 0..seeds {
         let random = &mut Random::seed_from_u64(seed);
         let roadmap = match seed / 6 % 3 {
             0 => drawn_grid(random, 0.4),
@@ -254,7 +254,10 @@ fn moves_never_conflict_whatever_robots_do() {
             }
         }
     }
-    assert!(driven > 10_000, "only {driven} moves were checked");
+    assert!(
+        u64::from(driven) > 10_000 * seeds / 90,
+        "only {driven} moves were checked"
+    );
 }
 
 #[test]

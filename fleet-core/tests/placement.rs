@@ -9,7 +9,7 @@ use rand::rngs::Xoshiro256PlusPlus;
 use rand::seq::SliceRandom;
 use rand::{RngExt, SeedableRng};
 
-use crate::effort::pick;
+use crate::effort::{is_left_to_long_run, pick};
 
 /// The machine of each instance, and whether the instance is reduced.
 type Hosts = Vec<Option<(usize, bool)>>;
@@ -263,7 +263,7 @@ impl<'a> Checker<'a> {
 #[test]
 fn small_placements_equal_brute_force() {
     let mut obstacles = BTreeSet::new();
-    for seed in 0..pick(60, 200) {
+    for seed in 0..pick(9, 200) {
         let (robots, components) = [(1, 7), (2, 4), (3, 3)][seed as usize % 3];
         let site = random_site(seed, robots, components);
         let placement = solve(&site).unwrap();
@@ -274,9 +274,8 @@ fn small_placements_equal_brute_force() {
         let rejected = placement.decisions.iter().flat_map(|decision| &decision.rejected);
         obstacles.extend(rejected.map(|(_, obstacle)| obstacle.to_string()));
     }
-    assert_eq!(
-        obstacles.len(),
-        9,
+    assert!(
+        is_left_to_long_run() || obstacles.len() == 9,
         "each constraint must matter somewhere: {obstacles:?}"
     );
 }

@@ -64,8 +64,6 @@ proptest! {
 
     #[test]
     fn only_final_news_is_repeated(news in news()) {
-        use std::collections::BTreeSet;
-
 use fleet_core::message::News;
         let open = matches!(news, News::Started | News::Progress(_));
         prop_assert_eq!(news.is_final(), !open);

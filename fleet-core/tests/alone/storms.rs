@@ -7,7 +7,7 @@ use fleet_core::sim::movement::FloorStorm;
 use fleet_core::sim::trial::{COVERED_SUCCESSION, Case, Coverage};
 use fleet_core::sim::{Astray, Scale, Storm};
 
-use crate::effort::pick;
+use crate::effort::{is_left_to_long_run, pick};
 use crate::planted_search::search;
 
 fn scale(seed: u64) -> Scale {
@@ -28,9 +28,9 @@ fn of_tasks(seed: u64) -> Astray {
 fn the_promises_hold_while_witnesses_are_replaced() {
     let mut coverage = Coverage::default();
     let is_covered = |coverage: &Coverage| COVERED_SUCCESSION.iter().all(|name| coverage.of(name) > 0);
-    for seed in 0..60 {
+    for seed in 0..pick(3, 60) {
         // One storm in ten chooses a former witness again.
-        if seed >= pick(3, 12) && is_covered(&coverage) {
+        if seed >= 12 && is_covered(&coverage) {
             break;
         }
         let halts = HaltStorm::draw(seed, scale(seed)).replacing_witnesses();
@@ -44,7 +44,7 @@ fn the_promises_hold_while_witnesses_are_replaced() {
             coverage.add(&verdict.coverage);
         }
     }
-    assert!(is_covered(&coverage), "{coverage:?}");
+    assert!(is_left_to_long_run() || is_covered(&coverage), "{coverage:?}");
 }
 
 #[test]

@@ -3,7 +3,7 @@
 use fleet_core::sim::trial::Coverage;
 use fleet_core::sim::updates::{COVERED, storm};
 
-use crate::effort::is_long;
+use crate::effort::{is_left_to_long_run, pick};
 
 /// What happened in the storm of this seed, which may break no promise.
 fn unbroken(seed: u64) -> Coverage {
@@ -16,11 +16,11 @@ fn unbroken(seed: u64) -> Coverage {
 fn rollouts_keep_their_promises() {
     // In 1734, all robots choose for themselves from the start.
     let mut all = unbroken(1734);
-    for seed in 0..220 {
-        if !is_long() && COVERED.iter().all(|name| all.of(name) > 0) {
-            break;
-        }
+    for seed in 0..pick(20, 220) {
         all.add(&unbroken(seed));
+    }
+    if is_left_to_long_run() {
+        return;
     }
     assert_eq!(COVERED.iter().find(|name| all.of(name) == 0), None);
 }

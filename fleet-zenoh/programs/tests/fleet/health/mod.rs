@@ -20,7 +20,7 @@ use std::time::Instant;
 use fleet_deploy::answers::items;
 use serde_json::{Value, json};
 
-use crate::processes::{Fleet, Process, err, until, until_ok};
+use crate::processes::{Fleet, Process, until, until_ok};
 
 /// A program that serves HTTP.
 struct Served {
