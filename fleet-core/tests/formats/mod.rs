@@ -22,6 +22,7 @@ pub(crate) fn recorded() -> Vec<(&'static str, Types)> {
         ("first", include_str!("first.json")),
         ("facd32eb", include_str!("facd32eb.json")),
         ("89a0a581", include_str!("89a0a581.json")),
+        ("8cea1adc", include_str!("8cea1adc.json")),
     ]
     .into_iter()
     .map(read)
