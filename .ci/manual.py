@@ -340,7 +340,8 @@ def check_pages() -> list[str]:
     known = set().union(*map(flags_of, programs.values()))
     wrong = []
     for page, text in texts.items():
-        for line in code(text):
+        # The changelog has to name the flags and files that are gone.
+        for line in code(text) if page.name != "CHANGELOG.md" else []:
             wrong += [f"{page}: no program has the flag {flag}" for flag in sorted(flags(line) - known - FOREIGN)]
             wrong += [f"{page}: {problem}" for problem in misuse(line, programs)]
             wrong += [f"{page}: {path} does not exist" for path in missing_files(line)]
