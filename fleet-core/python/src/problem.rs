@@ -87,8 +87,10 @@ impl Problem {
             name: String::new(),
             format: Format::Vrplib,
             points: coordinates
-                .chunks_exact(2)
-                .map(|point| (point[0], point[1]))
+                .as_chunks::<2>()
+                .0
+                .iter()
+                .map(|&[x, y]| (x, y))
                 .collect(),
             robots: robots.into_iter().map(robot).collect::<PyResult<_>>()?,
             ids: (0..tasks.len() as u32).collect(),
