@@ -22,6 +22,10 @@ const START: Place = Place::at(0.5, 0.5);
 struct Post(Footprint);
 
 impl Body for Post {
+    fn stops_by_itself(&self) -> bool {
+        true
+    }
+
     fn read_state(&self) -> BodyState {
         let mut state = BodyState::of(self);
         state.footprint = self.0;

@@ -71,7 +71,7 @@ pub(crate) struct Args {
 
     /// Storm this part of the library in place of the tasks. For settings and updates, the seed chooses the fleet.
     #[arg(long, value_enum, value_name = "PART", help_heading = "Storm", conflicts_with_all = [
-        "teams", "plan_based", "invited", "broken_assumptions", "resources",
+        "teams", "plan_based", "invited", "broken_assumptions", "loads", "resources",
     ])]
     pub(crate) of: Option<Subject>,
 
@@ -115,6 +115,10 @@ pub(crate) struct Args {
     /// Let a coordinator give tasks by a plan for all, and not to the lowest bidder.
     #[arg(long, help_heading = "Storm")]
     pub(crate) plan_based: bool,
+
+    /// Make deliveries of most tasks with several stops. --resources does that too.
+    #[arg(long, help_heading = "Storm")]
+    pub(crate) loads: bool,
 
     /// Add bays, doors, lifts, zones, docks and chargers that the robots must share.
     #[arg(long, help_heading = "Storm")]
@@ -315,6 +319,7 @@ impl Args {
         let flags = [
             (self.among_robots, " --among-robots"),
             (self.succession, " --succession"),
+            (self.loads, " --loads"),
             (self.resources, " --resources"),
             (self.plan_based, " --plan-based"),
             (self.broken_assumptions, " --broken-assumptions"),

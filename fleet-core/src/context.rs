@@ -15,6 +15,8 @@ use crate::urgency::PriorityScheme;
 pub(crate) struct Moment {
     pub(crate) time: Time,
     pub(crate) utc: UtcTime,
+    /// Whether another node contradicts the calendar, and none confirms it.
+    pub(crate) is_disputed: bool,
 }
 
 /// Calendars agree if they differ by at most this many microseconds.
@@ -27,6 +29,7 @@ pub(crate) struct Calendar {
     pub(crate) own: i64,
     /// The same for the calendar of the fleet, if that is another one.
     pub(crate) fleet: Option<i64>,
+    pub(crate) is_disputed: bool,
     is_set: bool,
     /// Whether it was needed before it was set.
     is_missed: bool,
@@ -56,6 +59,7 @@ impl Calendar {
         Moment {
             time,
             utc: UtcTime::from_micros(clamp(time).saturating_add(self.ahead())),
+            is_disputed: self.is_disputed,
         }
     }
 

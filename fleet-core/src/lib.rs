@@ -202,7 +202,7 @@ pub mod wire;
 #[doc(hidden)]
 pub use domain::bundle;
 pub use domain::{ability, ids, limits, precedence};
-use domain::{action, custom, details, features, pricing, random, sorted, stop_result};
+use domain::{action, custom, details, features, panics, pricing, random, sorted, stop_result};
 use domain::{
     bid, condition, edition, epoch, holdup, identity, invalid, load, objective, overrun, place, quorum,
     record, regime, robot, standing, task, time, waiting,

@@ -39,6 +39,8 @@ pub struct Member {
     pub(crate) delay: Delay,
     /// The heartbeat after which the robot last said whether it is overdue, and what it said.
     pub(crate) overdue: (u32, Option<Overrun>),
+    /// Whether it keeps a begun task that people have paused.
+    pub(crate) is_paused: bool,
 }
 
 /// How long a robot is expected to wait for resources.
@@ -265,6 +267,7 @@ impl Members {
             activity: Activity::Idle,
             works_since: None,
             overdue: (0, None),
+            is_paused: false,
             free: (place, now),
             holds: SortedSet::new(),
             delay: Delay::default(),

@@ -331,9 +331,11 @@ pub enum Event {
     /// A minority of the witnesses had taken this task, and the fleet has not: it is too old to be passed on, or does not fit
     /// any more. Submit it again, unless it has been done.
     NotAccepted(TaskId),
-    /// The body of this robot leaves [`stops_by_itself`](crate::Body::stops_by_itself) at its default, so the fleet counts on
-    /// a watchdog that it may lack. An [`Executor`](crate::drive::Executor) reports this once. Log it as a warning.
-    WatchdogAssumed,
+    /// This robot has begun nothing but critical tasks for a while, and other tasks wait for it. They starve while the
+    /// overload lasts. Only the leader reports this.
+    Overloaded(RobotId),
+    /// A [job](crate::Node::take_job) has not come back in time, so the node computes on its own thread until the job is back.
+    JobOverdue,
     /// This node has refused another one, which speaks another [wire format](crate::wire::VERSION). The two cannot be in one
     /// fleet until the older one is upgraded. Each such node is reported once.
     OtherFormat {

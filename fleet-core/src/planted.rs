@@ -136,6 +136,8 @@ pub enum Bug {
     NoHandover,
     /// A node takes the frames of another fleet for those of its own.
     NoFleetCheck,
+    /// A robot begins at the first stop of a task of which another robot has finished some stops.
+    StartOver,
 }
 
 impl Bug {
@@ -182,7 +184,7 @@ impl Bug {
     pub const OF_ENERGY: [Bug; 2] = [Bug::DriveUnsafe, Bug::NoWayBack];
 
     /// The bugs that only a fleet with loads can have.
-    pub const OF_LOADS: [Bug; 2] = [Bug::ForgetLoad, Bug::ActBeforeCommit];
+    pub const OF_LOADS: [Bug; 3] = [Bug::ForgetLoad, Bug::ActBeforeCommit, Bug::StartOver];
 
     /// The known bugs that storms with traffic control find.
     pub const OF_MOVEMENT: [Bug; 7] = [
@@ -267,6 +269,7 @@ impl Bug {
             Bug::DriveIntoClosure => "drive-into-closure",
             Bug::NoHandover => "no-handover",
             Bug::NoFleetCheck => "no-fleet-check",
+            Bug::StartOver => "start-over",
             Bug::HaltOfKnownRobots => "halt-of-known-robots",
             Bug::LateResume => "late-resume",
             Bug::NoReceipts => "no-receipts",

@@ -4,11 +4,13 @@
 //! urgent tasks first, and no schedule lets a less urgent task make a more urgent one late (see
 //! [`Schedule`](crate::schedule::Schedule)).
 
+use alloc::sync::Arc;
 use core::fmt;
 use core::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
+use crate::panics::catch;
 pub use crate::standing::{Standing, Urgency};
 use crate::task::{Priority, Task};
 use crate::time::UtcTime;
@@ -24,7 +26,7 @@ pub trait PriorityScheme: fmt::Debug {
     /// Returns the standing of `task` at `now`, if it was submitted at `submitted`: its urgency, its weight, and since
     /// when it has waited.
     fn standing(&self, task: &Task, submitted: UtcTime, now: UtcTime) -> Standing {
-        let since = submitted.max(task.release().unwrap_or(submitted));
+        let since = waits_since(task, submitted);
         Standing::new(self.urgency(task, submitted, now), self.weight(task), since)
     }
 
@@ -35,13 +37,24 @@ pub trait PriorityScheme: fmt::Debug {
     }
 
     /// Returns by how much `task` may be less urgent than another waiting task of its priority, and still count as
-    /// equally urgent. `is_highest` says that no task of a higher priority was submitted lately. By default 0.
+    /// equally urgent. This must not reach the urgency of a higher priority. By default it is 0.
     ///
     /// A coordinator that awards tasks uses this to choose among more tasks, which shortens the ways between them.
-    fn leeway(&self, _task: &Task, _is_highest: bool) -> f64 {
+    fn leeway(&self, _task: &Task) -> f64 {
         0.0
     }
+
+    /// Returns an urgency that goes before all tasks of `priority`, and before none of a higher priority. The leader gives it
+    /// to one less urgent task whenever a robot has begun [`RUN`] tasks of `priority` in a row.
+    ///
+    /// By default there is no such urgency, so less urgent tasks get no share of the work.
+    fn ahead_of(&self, _priority: Priority) -> Option<Urgency> {
+        None
+    }
 }
+
+/// After a robot has begun this many tasks of one priority in a row, a task of a lower priority gets its turn.
+pub const RUN: u32 = 8;
 
 /// Returns the weight of a priority: 1 for low, 2 for normal, 4 for high, 8 for critical.
 pub fn class_weight(priority: Priority) -> f64 {
@@ -63,10 +76,10 @@ pub fn class_weight(priority: Priority) -> f64 {
 /// };
 /// let (old, new) = (UtcTime::from_secs(0), UtcTime::from_secs(3600));
 /// let ageing = Scheme::Ageing { patience: Duration::from_secs(600) };
-/// // After an hour a low task goes before a critical one that has just come; with fixed classes it never does.
-/// assert!(ageing.urgency(&task(Priority::Low), old, new) > ageing.urgency(&task(Priority::Critical), new, new));
-/// let fixed = Scheme::FixedClasses;
-/// assert!(fixed.urgency(&task(Priority::Low), old, new) < fixed.urgency(&task(Priority::Critical), new, new));
+/// let waited = ageing.urgency(&task(Priority::Normal), old, new);
+/// // After an hour a task goes before new tasks of its own priority, but not before more important ones.
+/// assert!(waited > ageing.urgency(&task(Priority::Normal), new, new));
+/// assert!(waited < ageing.urgency(&task(Priority::High), new, new));
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
@@ -80,38 +93,20 @@ pub enum Scheme {
     /// `EarliestDue`, a deadline may stand in for the due time. Waiting shrinks all slacks alike, so the order of two
     /// tasks never changes.
     Slack,
-    /// The priority decides, and each `patience` of waiting counts as one class more.
+    /// The priority decides, and within a priority the task that has waited longer is more urgent. A task waits from its
+    /// submission or its release, whichever is later.
     ///
-    /// All tasks age at one rate. So this equals `EarliestDue` with calculated due times, and the order of two tasks
-    /// never changes. Times are cut into steps of a quarter of `patience`. Tasks of the same step are equally urgent,
-    /// so that cost may decide between them.
-    ///
-    /// Nothing starves: only tasks submitted before [`outranked_until`](Scheme::outranked_until) can ever go before a
-    /// given one.
+    /// Times are cut into steps of a quarter of `patience`. Tasks of the same step are equally urgent, so that cost may
+    /// decide between them. Lower priorities get [a share of the work](PriorityScheme::ahead_of), so only a steady
+    /// overload of critical tasks can starve a task.
     ///
     /// The programs and the simulator call this scheme `urgency-based`.
     #[doc(alias = "urgency-based")]
     Ageing {
-        /// Waiting time that counts as one class of priority. Below 4 microseconds it counts as 4.
+        /// How much older than a task the tasks of its priority may be that it overtakes, to shorten the ways. A high task
+        /// may overtake by this time, a normal task by twice, and a low task by three times as much. It is at least 4 ms.
         patience: Duration,
     },
-}
-
-impl Scheme {
-    /// Returns the time after which no newly submitted task outranks `task`, whatever its priority. `None` for
-    /// schemes other than [`Ageing`](Scheme::Ageing), which promise no such time.
-    ///
-    /// Suppose that `n` tasks are submitted before that time, and one robot does them all. Then it begins `task`, if
-    /// that is feasible, by that time plus the duration of the `n` tasks. A task with a due time may be overtaken until
-    /// then. So its bound counts from the due time, if that is later.
-    pub fn outranked_until(&self, task: &Task, submitted: UtcTime) -> Option<UtcTime> {
-        let Scheme::Ageing { patience } = self else {
-            return None;
-        };
-        let classes = i64::from(Priority::Critical as u8 - task.priority() as u8);
-        let outranked = step(*patience).saturating_mul(STEPS * classes + 1);
-        Some(submitted + Duration::from_micros(outranked.unsigned_abs()))
-    }
 }
 
 impl PriorityScheme for Scheme {
@@ -122,19 +117,48 @@ impl PriorityScheme for Scheme {
             Scheme::Slack => due(task).map_or(Urgency::LEAST, |due| {
                 Urgency::new(-(due - task.service()).as_secs_f64())
             }),
-            Scheme::Ageing { patience } => aged(*patience, task.priority(), submitted),
+            Scheme::Ageing { patience } => aged(*patience, task.priority(), waits_since(task, submitted)),
         }
     }
 
-    fn leeway(&self, task: &Task, is_highest: bool) -> f64 {
-        // As much as `outranked_until` allows, but less than a class beside higher priorities.
-        let most = STEPS * i64::from(Priority::Critical as u8 - task.priority() as u8);
+    fn leeway(&self, task: &Task) -> f64 {
         match self {
-            Scheme::Ageing { .. } if is_highest => most as f64,
-            Scheme::Ageing { .. } => most.min(STEPS - 1) as f64,
+            Scheme::Ageing { .. } => (STEPS * (Priority::Critical as i64 - task.priority() as i64)) as f64,
             _ => 0.0,
         }
     }
+
+    fn ahead_of(&self, priority: Priority) -> Option<Urgency> {
+        matches!(self, Scheme::Ageing { .. })
+            .then(|| Urgency::new((priority as i64 * CLASS + CLASS / 2) as f64))
+    }
+}
+
+/// A scheme of the application. A task at which it panics goes last.
+#[derive(Debug)]
+pub(crate) struct Guarded(pub(crate) Arc<dyn PriorityScheme + Send + Sync>);
+
+impl PriorityScheme for Guarded {
+    fn urgency(&self, task: &Task, submitted: UtcTime, now: UtcTime) -> Urgency {
+        catch(|| self.0.urgency(task, submitted, now)).unwrap_or(Urgency::LEAST)
+    }
+
+    fn standing(&self, task: &Task, submitted: UtcTime, now: UtcTime) -> Standing {
+        let last = |_| Standing::new(Urgency::LEAST, class_weight(task.priority()), submitted);
+        catch(|| self.0.standing(task, submitted, now)).unwrap_or_else(last)
+    }
+
+    fn leeway(&self, task: &Task) -> f64 {
+        catch(|| self.0.leeway(task)).unwrap_or_default()
+    }
+
+    fn ahead_of(&self, priority: Priority) -> Option<Urgency> {
+        catch(|| self.0.ahead_of(priority)).unwrap_or_default()
+    }
+}
+
+fn waits_since(task: &Task, submitted: UtcTime) -> UtcTime {
+    submitted.max(task.release().unwrap_or(submitted))
 }
 
 fn due(task: &Task) -> Option<UtcTime> {
@@ -144,17 +168,14 @@ fn due(task: &Task) -> Option<UtcTime> {
 /// Into how many steps a `patience` is cut.
 const STEPS: i64 = 4;
 
-/// One step, in microseconds.
-fn step(patience: Duration) -> i64 {
-    i64::try_from(patience.as_micros())
-        .map_or(i64::MAX, |micros| micros / STEPS)
-        .max(1)
-}
+/// The steps between two priorities. A quarter of them last for thousands of years, and an `f64` holds all of them exactly.
+const CLASS: i64 = 1 << 50;
 
-/// The urgency is `STEPS` for each class of priority, minus one for each step of the calendar before the submission.
+/// The urgency is `CLASS` for each priority, minus one for each step of the calendar before the task began to wait.
 ///
-/// A task's number never changes. Later tasks get lower ones, so a task that waits overtakes them.
-fn aged(patience: Duration, priority: Priority, submitted: UtcTime) -> Urgency {
-    let bonus = i64::from(priority as u8) * STEPS;
-    Urgency::new(bonus.saturating_sub(submitted.as_micros().div_euclid(step(patience))) as f64)
+/// A task's number never changes. Later tasks get lower ones, so a task that waits overtakes those of its priority.
+fn aged(patience: Duration, priority: Priority, since: UtcTime) -> Urgency {
+    let step = i64::try_from(patience.as_micros()).map_or(i64::MAX, |micros| micros / STEPS);
+    let steps = since.as_micros().div_euclid(step.max(1_000));
+    Urgency::new((priority as i64 * CLASS - steps.clamp(-CLASS / 4, CLASS / 4)) as f64)
 }

@@ -1,4 +1,4 @@
-//! Storms with loads keep the promise B1, and find its planted bugs.
+//! Storms with loads keep the promises B1 and B5, and find their planted bugs.
 
 use fleet_core::Strategy;
 use fleet_core::planted::Bug;
@@ -34,7 +34,8 @@ fn storms_with_loads_break_no_promise() {
 #[test]
 fn storms_find_the_planted_bugs_of_loads() {
     for bug in Bug::OF_LOADS {
-        search(bug, "B1", |seed| {
+        let promise = if bug == Bug::StartOver { "B5" } else { "B1" };
+        search(bug, promise, |seed| {
             run_storm(&storm(seed, Strategy::Centralized)).violation
         });
     }

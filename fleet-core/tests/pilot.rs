@@ -288,8 +288,16 @@ fn a_halt_in_the_same_step_hides_no_doubt_about_a_pick() {
 }
 
 #[test]
-fn work_in_doubt_strands_a_load_and_otherwise_only_fails() {
-    for (spec, loads) in [(delivery(), 1), (task(1, &[1.0]), 0)] {
+fn work_in_doubt_strands_a_load_and_only_fails_where_the_task_may_be_retried() {
+    let retried = TaskSpec {
+        on_loss: fleet_core::OnLoss::Retry,
+        ..task(1, &[1.0])
+    };
+    for (spec, loads, fails) in [
+        (delivery(), 1, false),
+        (task(1, &[1.0]), 0, false),
+        (retried, 0, true),
+    ] {
         let mut site = Site::new(config(), [Cart::at(0.0)]);
         site.submit(spec);
         site.until("it works", |site| site.cart(0).works());
@@ -298,8 +306,23 @@ fn work_in_doubt_strands_a_load_and_otherwise_only_fails() {
         let stranded = site.chief.node().stranded_loads();
         assert_eq!(stranded.iter().filter(|one| !one.is_certain()).count(), loads);
         let has_failed = site.cart(0).notices.contains(&Notice::Failed("lost".into()));
-        assert_eq!(has_failed, loads == 0);
+        assert_eq!(has_failed, fails);
     }
+}
+
+#[test]
+fn a_panic_in_the_work_of_a_body_costs_only_that_task() {
+    let mut site = Site::new(config(), [Cart::at(0.0)]);
+    site.cart_mut(0).panics_at_work = true;
+    site.submit(task(1, &[1.0]));
+    let doubt = Notice::InDoubt("the body has panicked: no such tool".into());
+    site.until("its work is in doubt", |site| {
+        site.cart(0).notices.contains(&doubt)
+    });
+    site.cart_mut(0).panics_at_work = false;
+    site.submit(task(2, &[2.0]));
+    site.until("the next task is done", |site| site.is_done(2));
+    assert!(!site.is_done(1));
 }
 
 #[test]

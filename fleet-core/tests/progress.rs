@@ -1,39 +1,14 @@
 //! Robots that are overdue, that are early, and that may be interrupted, under each way of giving tasks.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use fleet_core::sim::{Arrivals, Doing, Happening, Observer, Setup, Sim};
 use fleet_core::{
-    Condition, Config, Euclidean, Load, Node, NodeId, OwnPrice, Phase, Place, Pricing, Priority, Robot,
-    RobotId, RobotSpec, Stop, Strategy, Task, TaskId, TaskSpec, Time, UtcTime, Waiting,
+    Condition, Config, Load, OwnPrice, Phase, Pricing, Priority, Strategy, Task, UtcTime, Waiting,
 };
 
+use crate::line::{A, B, CHIEF, Site, id, spec, stop, task};
 use crate::strategies::configs;
-
-const CHIEF: NodeId = NodeId::from_u128(100);
-const A: RobotId = RobotId::from_u128(1);
-const B: RobotId = RobotId::from_u128(2);
-
-const fn id(k: u128) -> TaskId {
-    TaskId::from_u128(k)
-}
-
-const fn stop(x: f64, seconds: u64) -> Stop {
-    Stop::at(Place::at(x, 0.0)).lasting(Duration::from_secs(seconds))
-}
-
-fn spec(k: u128, priority: Priority, stops: &[Stop]) -> TaskSpec {
-    TaskSpec {
-        priority,
-        ..TaskSpec::new(id(k), stops.into())
-    }
-}
-
-fn task(k: u128, priority: Priority, stops: &[Stop]) -> Task {
-    Task::new(spec(k, priority, stops)).unwrap()
-}
 
 /// The work of task 1 takes ten minutes longer than it says.
 #[derive(Debug)]
@@ -42,91 +17,6 @@ struct FirstOverruns;
 impl Pricing for FirstOverruns {
     fn price(&self, task: &Task) -> OwnPrice {
         OwnPrice::new().with_time(Duration::from_secs(if task.id() == id(1) { 600 } else { 0 }))
-    }
-}
-
-/// Each beginning of work at a stop: the second, the robot and the task.
-#[derive(Default, Debug)]
-struct Begun(Vec<(f64, RobotId, TaskId)>, BTreeMap<RobotId, Doing>);
-
-impl Observer for Begun {
-    fn observe(&mut self, now: Time, happening: &Happening<'_>) {
-        if let Happening::Body { robot, doing, .. } = *happening
-            && self.1.insert(robot, doing) != Some(doing)
-            && let Doing::Working(task) = doing
-        {
-            self.0.push((now.as_secs_f64(), robot, task));
-        }
-    }
-}
-
-/// Robots on a line that drive 1 m/s, and tasks that come at these seconds.
-struct Site {
-    sim: Sim,
-    begun: Begun,
-    way: String,
-}
-
-impl Site {
-    fn new(config: Config, places: &[f64], tasks: Vec<(u64, Task)>) -> Self {
-        let robot = |(k, x): (u128, &f64)| {
-            let mut spec = RobotSpec::new(RobotId::from_u128(k), Place::at(*x, 0.0));
-            spec.capacity = vec![1.0];
-            Robot::new(spec).unwrap()
-        };
-        let timed = tasks
-            .into_iter()
-            .map(|(at, task)| (Duration::from_secs(at), task));
-        let way = format!("{:?}, {:?}", config.strategy, config.scheduling);
-        let robots = (1..).zip(places).map(robot).collect();
-        let setup = Setup::new(
-            config,
-            Box::new(Euclidean),
-            robots,
-            Arrivals::Timed(timed.collect()),
-        );
-        Site {
-            sim: Sim::new(setup).unwrap(),
-            begun: Begun::default(),
-            way,
-        }
-    }
-
-    fn run_to(&mut self, second: u64) {
-        while self.sim.step(Time::from_secs(second), &mut self.begun) {}
-    }
-
-    fn chief(&self) -> (&Node, Time) {
-        let chief = self.sim.nodes().find(|node| node.id() == CHIEF);
-        (chief.unwrap(), self.sim.clock_of(CHIEF))
-    }
-
-    fn phase(&self, k: u128) -> Phase {
-        self.chief().0.state(id(k)).unwrap().phase.clone()
-    }
-
-    fn x_of(&self, robot: RobotId) -> f64 {
-        let node = self.sim.nodes().find(|node| node.id() == robot.node()).unwrap();
-        node.body().unwrap().pose().place.point().unwrap().x()
-    }
-
-    /// Asserts that this robot was the first to begin task `k`, within these seconds.
-    #[track_caller]
-    fn assert_begun(&self, k: u128, robot: RobotId, seconds: std::ops::Range<f64>) {
-        let first = self.begun.0.iter().find(|(.., task)| *task == id(k));
-        assert!(
-            first.is_some_and(|(at, by, _)| *by == robot && seconds.contains(at)),
-            "{}: task {k}: {first:?}",
-            self.way
-        );
-    }
-
-    fn order_of_work(&self) -> Vec<u128> {
-        self.begun
-            .0
-            .iter()
-            .map(|(.., task)| task.uuid().as_u128())
-            .collect()
     }
 }
 

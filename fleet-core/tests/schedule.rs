@@ -389,7 +389,6 @@ proptest! {
         let keys = (0..3).chain((0..u32::MAX).rev());
         for ((task, submitted), key) in tasks.iter().zip(keys) {
             let task = Task::new(task.clone()).unwrap();
-            let _ = scheme.outranked_until(&task, *submitted);
             let standing = scheme.standing(&task, *submitted, start);
             let Some(job) = Job::new(key, &task, &standing, &mut *way) else { continue };
             if let Ok(quote) = plan.quote(&job, &mut *way) {

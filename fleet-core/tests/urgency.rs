@@ -1,4 +1,4 @@
-//! What urgency promises: no lateness by less urgent work, an earlier start for more urgency, no starving.
+//! What urgency promises: no lateness by less urgent work, and an earlier start for more urgency.
 
 use std::time::Duration;
 
@@ -363,135 +363,6 @@ fn without_haste_more_urgency_may_mean_a_later_start() {
     assert!(exceptions(objective, Rule::LowestBid, false) > 50);
 }
 
-/// A few robots under a stream of critical tasks that ask for `pressure` times what they can do, and one low task.
-struct Stream {
-    robots: Vec<Schedule>,
-    scheme: Scheme,
-    /// Submission and length of every task so far.
-    submitted: Vec<(UtcTime, Duration)>,
-    rng: Xoshiro256PlusPlus,
-}
-
-/// The low task's number.
-const LOW: u32 = 0;
-const SIDE: f64 = 60.0;
-
-impl Stream {
-    fn new(count: u128, scheme: Scheme, objective: Objective, seed: u64) -> Self {
-        let mut rng = Xoshiro256PlusPlus::seed_from_u64(seed);
-        let mut robot = |k| {
-            let place = Place::at(rng.random_range(0.0..SIDE), rng.random_range(0.0..SIDE));
-            schedule(
-                &Robot::new(RobotSpec::new(RobotId::from_u128(k), place)).unwrap(),
-                objective,
-            )
-        };
-        let robots = (1..=count).map(&mut robot).collect();
-        Stream {
-            robots,
-            scheme,
-            submitted: Vec::new(),
-            rng,
-        }
-    }
-
-    fn submit(&mut self, priority: Priority, now: UtcTime) {
-        let service = Duration::from_secs(self.rng.random_range(20..80));
-        let place = Place::at(self.rng.random_range(0.0..SIDE), self.rng.random_range(0.0..SIDE));
-        let mut task = spec(
-            self.submitted.len() as u32,
-            vec![Stop::at(place).lasting(service)],
-        );
-        task.priority = priority;
-        let (job, _) = job(self.submitted.len() as u32, &task, &self.scheme, now);
-        self.submitted
-            .push((now, service + Duration::from_secs_f64(SIDE * 1.5)));
-        for robot in self.robots.iter_mut().filter(|robot| robot.is_empty()) {
-            robot.restart(
-                Start {
-                    at: now,
-                    ..robot.start()
-                },
-                &mut Euclidean,
-            );
-        }
-        let quotes = self
-            .robots
-            .iter()
-            .map(|robot| robot.quote(&job, &mut Euclidean).unwrap());
-        let cheapest = |(_, quote): &(usize, Quote)| ordered_float::OrderedFloat(quote.terms.total());
-        let (winner, quote) = quotes.enumerate().min_by_key(cheapest).unwrap();
-        self.robots[winner].accept(&job, quote);
-    }
-
-    /// The robots work until `now`; returns when the low task begins, if it does.
-    fn work(&mut self, now: UtcTime) -> Option<UtcTime> {
-        let mut low = None;
-        for robot in &mut self.robots {
-            robot.begin();
-            while let Some(visit) = first(robot).filter(|visit| visit.end <= now) {
-                low = low.or((visit.key == LOW).then_some(visit.begin));
-                robot.complete(visit.end);
-                robot.begin();
-            }
-        }
-        low
-    }
-
-    /// When the low task begins within `hours`, and the bound that is stated for it.
-    fn run(mut self, pressure: f64, hours: f64) -> (Option<UtcTime>, Option<UtcTime>) {
-        let mut now = at(0.0);
-        let every = Duration::from_secs_f64(80.0 / pressure / self.robots.len() as f64);
-        self.submit(Priority::Low, now);
-        (0..5 * self.robots.len()).for_each(|_| self.submit(Priority::Critical, now));
-        let mut begin = None;
-        while begin.is_none() && now < at(hours * 3600.0) {
-            self.submit(Priority::Critical, now);
-            now = now + every;
-            begin = self.work(now);
-        }
-        let mut low = spec(LOW, vec![Stop::at(Place::at(0.0, 0.0))]);
-        low.priority = Priority::Low;
-        let moment = self.scheme.outranked_until(&Task::new(low).unwrap(), at(0.0));
-        let ahead = self
-            .submitted
-            .iter()
-            .filter(|(when, _)| Some(*when) <= moment)
-            .map(|(_, long)| *long);
-        (begin, moment.map(|moment| moment + ahead.sum::<Duration>()))
-    }
-}
-
-fn pressed() -> impl Strategy<Value = (u128, f64, Objective, u64)> {
-    let objectives = vec![Objective::minisum(), Objective::miniave(), Objective::balanced()];
-    (
-        prop::sample::select(vec![1, 3]),
-        1.0..1.5_f64,
-        prop::sample::select(objectives),
-        any::<u64>(),
-    )
-}
-
-proptest! {
-    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(tenth(48)) })]
-
-    /// Whatever comes later, a low task begins by the bound that its scheme states.
-    #[test]
-    fn ageing_starves_nobody((robots, pressure, objective, seed) in pressed()) {
-        let scheme = Scheme::Ageing { patience: Duration::from_secs(600) };
-        let (begin, bound) = Stream::new(robots, scheme, objective, seed).run(pressure, 3.0);
-        let begin = begin.ok_or_else(|| TestCaseError::fail("starved"))?;
-        prop_assert!(Some(begin) <= bound, "{begin:?} is after {bound:?}");
-    }
-
-    /// The same streams starve it where classes are fixed, so the test above can fail.
-    #[test]
-    fn fixed_classes_starve((robots, pressure, objective, seed) in pressed()) {
-        let stream = Stream::new(robots, Scheme::FixedClasses, objective, seed);
-        prop_assert_eq!(stream.run(pressure + 0.3, 3.0), (None, None));
-    }
-}
-
 fn moment() -> impl Strategy<Value = UtcTime> {
     (-1_000_000_000_000_000..1_000_000_000_000_000_i64).prop_map(UtcTime::from_micros)
 }
@@ -534,24 +405,31 @@ proptest! {
         prop_assert_eq!(order(Scheme::FixedClasses), a.priority().cmp(&b.priority()));
     }
 
-    /// Nothing that is submitted after the moment stated goes before, and a critical task a step earlier does.
+    /// No waiting lets a task pass one of a higher priority, and neither does the leeway of the plan or a share of the work.
     #[test]
-    fn ageing_outranks_until_the_moment_stated(
+    fn ageing_keeps_the_priorities_apart(
         patience in prop_oneof![0..10_u64, 10..10_000_000_000_u64],
-        mut tasks in prop::array::uniform2(task(Traits::ALL)),
-        submitted in moment(),
-        after in prop_oneof![1..10_000_i64, 1..1_000_000_000_000_i64],
+        tasks in prop::array::uniform2(task(Traits::ALL)),
+        (sub_a, sub_b) in (moment(), moment()),
     ) {
         let scheme = Scheme::Ageing { patience: Duration::from_micros(patience) };
-        tasks[1].priority = Priority::Critical;
-        let [mine, critical] = tasks.map(|task| Task::new(task).unwrap());
-        let until = scheme.outranked_until(&mine, submitted).unwrap();
-        let urgency = |task: &Task, submitted| scheme.urgency(task, submitted, submitted);
-        let later = UtcTime::from_micros(until.as_micros() + after);
-        prop_assert!(urgency(&critical, later) < urgency(&mine, submitted));
-        let step = (patience as i64 / 4).max(1);
-        let before = UtcTime::from_micros(until.as_micros() - step);
-        prop_assert!(urgency(&critical, before) >= urgency(&mine, submitted));
+        let mut tasks = tasks.map(|task| Task::new(task).unwrap());
+        tasks.sort_by_key(Task::priority);
+        let [lower, higher] = tasks;
+        prop_assume!(lower.priority() < higher.priority());
+        let (own, other) = (scheme.urgency(&lower, sub_a, NOW), scheme.urgency(&higher, sub_b, NOW));
+        let ahead = scheme.ahead_of(lower.priority()).unwrap();
+        prop_assert!(own.value() + scheme.leeway(&lower) < ahead.value());
+        prop_assert!(ahead < other);
+    }
+
+    #[test]
+    fn a_task_begins_to_age_at_its_release(mut task in task(Traits::ALL), hours_early in 1..100_u64) {
+        let scheme = Scheme::Ageing { patience: Duration::from_secs(600) };
+        task.release = Some(NOW);
+        let task = Task::new(task).unwrap();
+        let early = NOW - Duration::from_hours(hours_early);
+        prop_assert_eq!(scheme.urgency(&task, early, NOW), scheme.urgency(&task, NOW, NOW));
     }
 }
 

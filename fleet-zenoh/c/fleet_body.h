@@ -473,7 +473,8 @@ static inline void fb_answer(fleet_body *b, uint64_t id, const char *is, const c
     fb_queue_state(b);
     fb_put_whole(fb_new_line(b), "{\"id\":", id);
     fb_put_text(&b->line, ",\"is\":", is, 8);
-    if (text) fb_put_text(&b->line, field, text, 512);
+    /* This is more than a result may have, so the fleet never takes a part of one for the whole. */
+    if (text) fb_put_text(&b->line, field, text, 520);
     if (b->has_load) fb_put_number(&b->line, ",\"load\":", b->load);
     fb_put(&b->line, "}\n");
     fb_queue(b, &b->line);

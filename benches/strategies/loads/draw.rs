@@ -33,6 +33,11 @@ const ALLOWED_IN_WAVE: f64 = 50.0;
 /// Among overruns, every fifth task is critical, and is due this many seconds after its submission.
 const CRITICAL_EVERY: u128 = 5;
 const ALLOWED_CRITICAL: f64 = 90.0;
+/// Behind a backlog, every fifth task is a call, and comes within this many seconds. Every second call is critical, and
+/// is due this many seconds after its submission.
+const CALL_EVERY: u128 = 5;
+const CALLS_WITHIN: f64 = 3_600.0;
+const ALLOWED_CALL: f64 = 180.0;
 /// The priorities of twenty tasks.
 const PRIORITIES: [(Priority, usize); 4] = [
     (Priority::Low, 4),
@@ -77,9 +82,13 @@ pub(super) fn scenario(row: &Row, seed: u64) -> Scenario {
     let mut at = START;
     let mut tasks = Vec::new();
     for (stops, number) in stops.into_iter().zip(1..) {
-        tasks.push(draw.task(number, stops, at));
+        match row.arrivals == Arrivals::Backlog && u128::is_multiple_of(number, CALL_EVERY) {
+            true => tasks.push(draw.call(number, stops[0])),
+            false => tasks.push(draw.task(number, stops, at)),
+        }
         at -= gap * libm::log(1.0 - draw.random.random::<f64>());
     }
+    tasks.sort_by_key(|timed| timed.at);
     if row.has(Extra::Teams) {
         draw.form_teams(&mut tasks);
     }
@@ -228,7 +237,9 @@ impl<'a> Draw<'a> {
         }
         let most = match self.row.arrivals {
             Arrivals::Stream(_) => ALLOWED.1,
-            Arrivals::Wave => ALLOWED.1.max(ALLOWED_IN_WAVE * self.row.tasks_per_robot as f64),
+            Arrivals::Wave | Arrivals::Backlog => {
+                ALLOWED.1.max(ALLOWED_IN_WAVE * self.row.tasks_per_robot as f64)
+            }
         };
         let end = UtcTime::from_secs_f64(at + self.random.random_range(ALLOWED.0..most));
         spec.due = if self.row.has(Extra::DueTimes) { end } else { None };
@@ -242,11 +253,17 @@ impl<'a> Draw<'a> {
             let kind = Some(self.random.random_range(0..5)).filter(|kind| *kind < self.row.robots);
             spec.needs.extend(kind.and_then(ability));
         }
-        TimedTask {
-            at: Duration::from_micros((at * 1e6) as u64),
-            task: Task::new(spec).expect("all values are in their ranges"),
-            name: format!("task-{number}"),
-        }
+        timed(number, spec, at)
+    }
+
+    fn call(&mut self, number: u128, stop: Stop) -> TimedTask {
+        let at = START + self.random.random_range(0.0..CALLS_WITHIN);
+        let mut spec = TaskSpec::new(TaskId::from_u128(number), vec![stop.loading(Load::ZERO)]);
+        (spec.priority, spec.due) = match number.is_multiple_of(2 * CALL_EVERY) {
+            true => (Priority::Critical, UtcTime::from_secs_f64(at + ALLOWED_CALL)),
+            false => (Priority::High, None),
+        };
+        timed(number, spec, at)
     }
 
     /// Makes teams of tasks that follow each other. Each works at the stop of its first task.
@@ -270,6 +287,14 @@ impl<'a> Draw<'a> {
             }
             rest = others;
         }
+    }
+}
+
+fn timed(number: u128, spec: TaskSpec, at: f64) -> TimedTask {
+    TimedTask {
+        at: Duration::from_micros((at * 1e6) as u64),
+        task: Task::new(spec).expect("all values are in their ranges"),
+        name: format!("task-{number}"),
     }
 }
 

@@ -47,7 +47,8 @@ pub(super) struct Figures {
     pub(super) flowtime: f64,
     /// From the first submission to the last end.
     pub(super) last_end: f64,
-    /// The mean time from submission to the beginning of the work.
+    /// The mean time from submission to the beginning of the work, for each of the two urgent priorities.
+    pub(super) high_wait: Option<f64>,
     pub(super) critical_wait: Option<f64>,
     /// The share of the critical tasks with a due time that have not ended by then.
     pub(super) critical_late: Option<f64>,
@@ -71,7 +72,7 @@ impl Figures {
             ran_empty: record.ran_empty,
             ..Figures::default()
         };
-        let mut critical = Vec::new();
+        let (mut high, mut critical) = (Vec::new(), Vec::new());
         for (order, work) in problem.orders.iter().zip(&record.work) {
             let Some(Work { begun, ended }) = work.filter(|work| work.ended <= order.deadline + GRACE) else {
                 continue;
@@ -85,12 +86,14 @@ impl Figures {
             figures.weighted_flowtime += weight * flowtime;
             figures.hasty_flowtime += haste(order) * flowtime;
             figures.weighted_tardiness += weight * (ended - due).max(0.0);
-            if order.task.priority() == Priority::Critical {
-                critical.push(begun - order.submitted);
+            match order.task.priority() {
+                Priority::High => high.push(begun - order.submitted),
+                Priority::Critical => critical.push(begun - order.submitted),
+                Priority::Low | Priority::Normal => {}
             }
         }
         figures.flowtime /= figures.done.max(1) as f64;
-        figures.critical_wait = mean(&critical);
+        (figures.high_wait, figures.critical_wait) = (mean(&high), mean(&critical));
         let is_late = |(order, work): (&Order<'_>, &Option<Work>)| {
             let due = order.task.due()?.as_secs_f64();
             let is_late = work.is_none_or(|work| work.ended > due);

@@ -10,12 +10,13 @@ use crate::plot::panels;
 /// A column of `--details`: its head, its decimals, and its value in one run.
 type Detail = (&'static str, usize, fn(&Figures) -> Option<f64>);
 
-const DETAILS: [Detail; 11] = [
+const DETAILS: [Detail; 12] = [
     ("done", 1, |run| Some(run.done as f64)),
     ("metres", 0, |run| Some(run.metres)),
     ("empty", 0, |run| Some(run.empty_metres)),
     ("flowtime s", 1, |run| Some(run.flowtime)),
     ("last end s", 0, |run| Some(run.last_end)),
+    ("high wait s", 1, |run| run.high_wait),
     ("critical wait s", 1, |run| run.critical_wait),
     ("critical late", 2, |run| run.critical_late),
     ("ran empty", 1, |run| Some(run.ran_empty as f64)),

@@ -1,6 +1,6 @@
 //! The loads that come with the program.
 
-use Arrivals::{Stream, Wave};
+use Arrivals::{Backlog, Stream, Wave};
 use Extra::{
     Abilities, Batteries, Deadlines, DueTimes, Overruns, Priorities, ScarceChargers, Teams, Visits, Warehouse,
 };
@@ -14,6 +14,8 @@ pub(super) enum Arrivals {
     Stream(f64),
     /// All at once.
     Wave,
+    /// Most tasks at once. The others are urgent calls, which come evenly spread over the next hour.
+    Backlog,
 }
 
 /// Where the stops are.
@@ -69,7 +71,7 @@ const fn row(
 
 pub(super) const WAVE: Row = row("wave", (30, 50), Wave, Even, &[]);
 
-pub(super) const ROWS: [Row; 25] = [
+pub(super) const ROWS: [Row; 26] = [
     row("calm", (10, 12), Stream(0.4), Even, &[]),
     row("busy", (10, 20), Stream(0.7), Even, &[]),
     row("overload", (10, 20), Stream(1.3), Even, &[Priorities]),
@@ -84,6 +86,7 @@ pub(super) const ROWS: [Row; 25] = [
     row("abilities", (9, 15), Stream(0.6), Even, &[Abilities]),
     row("overruns", (10, 30), Stream(0.05), Stations, &[Visits, Overruns]),
     row("chargers", (10, 40), Stream(0.3), Even, &[ScarceChargers]),
+    row("backlog", (4, 75), Backlog, Even, &[]),
     row("wave-10", (12, 10), Wave, Even, &[]),
     row("wave-visits", (8, 25), Wave, Even, &[Visits]),
     row("wave-clusters", (8, 25), Wave, Clustered, &[Priorities]),
@@ -106,6 +109,7 @@ impl Row {
         let arrivals = match self.arrivals {
             Stream(share) => format!("stream at {share}"),
             Wave => "wave".to_owned(),
+            Backlog => "a backlog of an hour, with high and critical calls".to_owned(),
         };
         let places = match self.places {
             Even => "even",

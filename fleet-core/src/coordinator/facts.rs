@@ -2,7 +2,9 @@
 //!
 //! Only the coordinator's inputs change it. The stages read it.
 
+use alloc::sync::Arc;
 use alloc::vec::Vec;
+use core::time::Duration;
 
 use super::witness::chargers::ChargerAccess;
 use super::witness::floor::Floor;
@@ -10,16 +12,18 @@ use super::witness::inheritance::Inheritance;
 use super::witness::prices::Prices;
 use super::witness::reach::{self, Reach};
 use super::witness::services::Services;
+use super::witness::shares::Shares;
 use super::witness::tasks::{Row, Tasks};
 use super::witness::trouble::Trouble;
 use crate::bid::Decline;
 use crate::config::Config;
 use crate::context::Context;
 use crate::ids::{NodeId, RobotId, TaskId};
-use crate::ledger::{Commitments, Phase, Statement, TaskRecord, Witness};
+use crate::ledger::{Commitments, Known, Phase, Statement, TaskRecord, Witness};
 use crate::membership::{Member, Members};
 use crate::message::{Activity, Digest};
 use crate::output::Event;
+use crate::overrun::Overrun;
 use crate::place::Place;
 use crate::regime::Strategy;
 use crate::sorted::{SortedMap, SortedSet};
@@ -46,6 +50,7 @@ pub(super) struct Facts {
     pub(super) estimated: Vec<(Place, Time)>,
     pub(super) prices: Prices,
     pub(super) inheritance: Inheritance,
+    pub(super) shares: Shares,
     pub(super) strategy: Strategy,
     /// Whether this coordinator led when it last looked, and whether a majority of the witnesses was there.
     pub(super) leading: bool,
@@ -77,6 +82,7 @@ impl Facts {
             estimated: Vec::new(),
             prices: Prices::default(),
             inheritance: Inheritance::default(),
+            shares: Shares::default(),
             strategy,
             leading: false,
             has_quorum: false,
@@ -127,7 +133,7 @@ impl Facts {
     }
 
     /// There is a task that was not known.
-    pub(super) fn know(&mut self, task: TaskId) {
+    pub(super) fn know(&mut self, task: TaskId, remember: Duration) {
         let Some(record) = self.record(task).filter(|record| !record.state.settled).cloned() else {
             return;
         };
@@ -145,6 +151,23 @@ impl Facts {
         }
         self.tasks.insert(task, row);
         self.floor.judge(&record.task);
+        // A commitment can come before its task.
+        let earlier = self.commitments.all_from(Some(task));
+        for commitment in earlier.take_while(|one| one.task() == Some(task)) {
+            if let Some(stops) = commitment.progress_of(&record, remember) {
+                self.witness.note_progress(task, stops);
+            }
+        }
+    }
+
+    /// The stop at which the next robot begins a task.
+    pub(super) fn first_stop(&self, task: TaskId) -> u32 {
+        self.witness.ledger().get(task).map_or(0, Known::first_stop)
+    }
+
+    /// What is left to do of a task, to plan with.
+    pub(super) fn rest_of(&self, record: &TaskRecord) -> Arc<Task> {
+        Task::rest(&record.task, self.first_stop(record.task.id()))
     }
 
     /// Sees anew whether any robot can get to a task.
@@ -168,10 +191,14 @@ impl Facts {
         source.and_then(|source| self.record(source)).unwrap_or(record)
     }
 
-    /// The standing of a task now, with the urgency that it has inherited.
+    /// The standing of a task now, with the urgency that it has inherited, or has got as the share of its priority.
     pub(super) fn standing(&self, record: &TaskRecord, cx: &Context<'_>) -> Standing {
         let of = |record: &TaskRecord| cx.scheme.standing(&record.task, record.submitted, cx.now.utc);
-        let (own, source) = (of(record), self.counted_as(record));
+        let (mut own, source) = (of(record), self.counted_as(record));
+        let ahead = self.shares.ahead_of(record.task.id());
+        if let Some(urgency) = ahead.and_then(|priority| cx.scheme.ahead_of(priority)) {
+            own.urgency = own.urgency.max(urgency);
+        }
         if source.task.id() == record.task.id() {
             return own;
         }
@@ -267,11 +294,12 @@ impl Facts {
         })
     }
 
-    /// Whether a robot is overdue for so long that it leaves `task` to others.
+    /// Whether a robot leaves `task` to others, because it is overdue for too long or stands still with a paused task.
     pub(super) fn is_overdue_for(&self, member: &Member, task: &Task) -> bool {
-        member.overrun().is_some_and(|overrun| {
+        let holds_up = |overrun: Overrun| {
             overrun.holds_up(task, self.priority_of(task), self.interruptible_work(member))
-        })
+        };
+        (member.is_paused && task.robot().is_none()) || member.overrun().is_some_and(holds_up)
     }
 
     pub(super) fn is_too_overdue(&self, robot: RobotId, task: TaskId) -> bool {
@@ -313,7 +341,7 @@ impl Facts {
             .record(task)
             .map_or_else(Vec::new, |record| self.floor.barred(&record.task));
         for (robot, member) in self.members.iter() {
-            if member.overrun().is_some() && self.is_too_overdue(robot, task) {
+            if (member.is_paused || member.overrun().is_some()) && self.is_too_overdue(robot, task) {
                 apart.push(robot);
             }
         }

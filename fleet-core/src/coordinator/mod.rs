@@ -164,7 +164,9 @@ impl Coordinator {
             .witness
             .expect_absences(facts.commitments.iter().next().is_some());
         let tasks: Vec<TaskId> = facts.witness.ledger().iter().map(|(task, _)| task).collect();
-        tasks.into_iter().for_each(|task| facts.know(task));
+        tasks
+            .into_iter()
+            .for_each(|task| facts.know(task, config.remember));
     }
 
     pub(crate) fn memory(&self) -> impl Iterator<Item = ledger::Entry> + '_ {

@@ -21,6 +21,13 @@ pub(crate) fn scramble_bytes(bytes: &[u8]) -> u64 {
         .fold(0, |hash, byte| scramble(hash ^ u64::from(*byte)))
 }
 
+fn name_in(bytes: &[u8; 16]) -> Option<&str> {
+    let is_fit = |byte: &u8| byte.is_ascii_alphanumeric() || b"-_.".contains(byte);
+    let (name, rest) = bytes.split_at(bytes.iter().position(|byte| !is_fit(byte))?);
+    let is_name = !name.is_empty() && rest.iter().all(|byte| *byte == 0);
+    core::str::from_utf8(name).ok().filter(|_| is_name)
+}
+
 macro_rules! id {
     ($(#[$doc:meta])* $name:ident) => {
         $(#[$doc])*
@@ -52,6 +59,12 @@ macro_rules! id {
             /// Creates the id whose UUID has this value, for tests and for fleets that number their members.
             pub const fn from_u128(id: u128) -> Self {
                 Self(Uuid::from_u128(id))
+            }
+
+            /// Returns the name that the id contains, if it contains one. Programs write a name of up to 15 ASCII letters,
+            /// digits, `-`, `_` and `.` into the bytes of an id, followed by zeros.
+            pub fn name(&self) -> Option<&str> {
+                name_in(self.0.as_bytes())
             }
 
             /// Returns the UUID of the id.

@@ -23,6 +23,7 @@ pub mod limits;
 pub(crate) mod load;
 pub(crate) mod objective;
 pub(crate) mod overrun;
+pub(crate) mod panics;
 pub(crate) mod place;
 pub mod precedence;
 pub(crate) mod pricing;

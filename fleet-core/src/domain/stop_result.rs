@@ -20,10 +20,7 @@ pub struct StopResult {
 }
 
 impl StopResult {
-    /// Keeps the first [`limits::RESULT_BYTES`] of `text`.
-    pub(crate) fn new(task: TaskId, stop: usize, epoch: Epoch, mut text: String) -> Self {
-        let end = (0..=limits::RESULT_BYTES).rfind(|end| text.is_char_boundary(*end));
-        text.truncate(end.unwrap_or(0));
+    pub(crate) const fn new(task: TaskId, stop: usize, epoch: Epoch, text: String) -> Self {
         StopResult {
             task,
             stop,

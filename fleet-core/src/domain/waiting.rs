@@ -96,6 +96,8 @@ pub enum Waiting {
         robot: RobotId,
         /// Why the robot has left the task, in words.
         why: String,
+        /// Whether the work has failed or is in doubt. The robot then does not go on by itself.
+        has_failed: bool,
     },
     /// The robots that are able to do the task have enough other work for now. Each gets only its next few tasks.
     Queued,
@@ -190,6 +192,9 @@ pub enum Unfit {
     /// The robot has been [overdue](Condition::Overdue) for longer than a task of this priority waits.
     #[error("overdue with another task")]
     Overdue,
+    /// The robot keeps a task that it has begun, and that people have paused.
+    #[error("standing still with a paused task")]
+    Paused,
 }
 
 impl Decline {
@@ -242,7 +247,9 @@ impl Waiting {
                 let silent = list(&mut silent.iter().map(|node| name(node.uuid())));
                 format!("there is no majority: silent are {silent}")
             }
-            Waiting::Committed { robot: owner, why } => format!(
+            Waiting::Committed {
+                robot: owner, why, ..
+            } => format!(
                 "its robot {} has begun it and stopped ({why}): it waits for this robot, or to be reopened",
                 robot(owner)
             ),

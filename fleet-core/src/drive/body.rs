@@ -28,6 +28,9 @@ use crate::time::Time;
 ///
 /// **The body needs a watchdog of its own.** If the program hangs or dies, nobody calls [`halt`](Self::halt).
 /// [`renew`](Self::renew) tells the watchdog how long to wait.
+///
+/// A panic in a command ends that command [in doubt](Progress::InDoubt). After a panic in a method that safety depends on, such
+/// as `halt`, the robot hands over its tasks and stands still until its program restarts. Its node goes on in both cases.
 pub trait Body {
     /// Starts to drive to `to`.
     fn drive(&mut self, to: Place);
@@ -86,7 +89,7 @@ pub trait Body {
     fn renew(&mut self, _left: Duration) {}
 
     /// Returns the result of the work that has just finished, such as a reading. The witnesses
-    /// [keep](crate::Node::results) its first 512 bytes with the task.
+    /// [keep](crate::Node::results) it with the task. If it has more than 512 bytes, the stop fails and says so.
     ///
     /// # Example
     /// This robot has the ability for an action that reads a gauge. Its coordinator keeps the reading:
@@ -200,13 +203,8 @@ pub trait Body {
     /// Returns whether the body stops by itself, within its lease, when the program dies or loses its link to the body.
     ///
     /// Return `false` for a vehicle that goes on with its orders. The robot then [commits](crate::ledger::Commitment) to
-    /// each exclusive task, and a begun task goes to no other robot until a person reopens it.
-    ///
-    /// The default is `true`. The robot [warns](crate::Event::WatchdogAssumed) of a body that leaves it at that.
-    fn stops_by_itself(&self) -> bool {
-        swap_default_mark(true);
-        true
-    }
+    /// each exclusive task, and if the robot is lost, a begun task goes to no other robot until a person reopens it.
+    fn stops_by_itself(&self) -> bool;
 
     /// Gives a number to the work that the next [`work`](Self::work) starts. Halted work that starts again has the same
     /// number. If the robot has [committed](crate::ledger::Commitment) to it, that also holds in another process.
@@ -304,10 +302,8 @@ pub trait Body {
 impl BodyState {
     /// Collects the state from the single methods of `body`, such as [`pose`](Body::pose).
     pub fn of(body: &(impl Body + ?Sized)) -> Self {
-        swap_default_mark(false);
-        let stops_by_itself = body.stops_by_itself();
         BodyState {
-            stops_by_itself: Some(stops_by_itself).filter(|stops| !(*stops && swap_default_mark(false))),
+            stops_by_itself: Some(body.stops_by_itself()),
             pose: body.pose().check().ok(),
             battery: body.battery(),
             load: body.load(),
@@ -316,19 +312,6 @@ impl BodyState {
             ..BodyState::default()
         }
     }
-}
-
-/// Sets whether the default of [`Body::stops_by_itself`] has run, and returns the former mark. Nothing else tells that from
-/// a stated `true`. Only a warning depends on it.
-#[cfg(feature = "std")]
-fn swap_default_mark(has_run: bool) -> bool {
-    std::thread_local!(static HAS_RUN: core::cell::Cell<bool> = const { core::cell::Cell::new(false) });
-    HAS_RUN.replace(has_run)
-}
-
-#[cfg(not(feature = "std"))]
-const fn swap_default_mark(_has_run: bool) -> bool {
-    false
 }
 
 impl BodyCommand<'_> {
@@ -361,7 +344,8 @@ pub enum Progress {
     Busy,
     /// The body has finished the command, and stands still.
     Finished,
-    /// The body cannot carry out the command, for this reason, and stands still.
+    /// The body cannot carry out the command, for this reason, and stands still. At a stop, this says that none of the work
+    /// was done, so it may be tried again.
     ///
     /// On the way to a stop, the robot first takes this for [`Blocked`](Self::Blocked). Its attempt at the task fails after
     /// a minute, unless it carries the task's load.
@@ -375,8 +359,8 @@ pub enum Progress {
     Impossible(String),
     /// The work has ended for this reason, and nobody knows how much of it is done, as after a lost link.
     ///
-    /// At a stop that changes the load, the robot gives its task back, and the load counts as perhaps aboard until a person
-    /// clears it. Anywhere else this is the same as [`Failed`](Self::Failed).
+    /// By default the task then waits for a person. At a stop that changes the load, the load counts as perhaps aboard until
+    /// a person clears it. During a drive this is the same as [`Failed`](Self::Failed).
     InDoubt(String),
 }
 
@@ -414,7 +398,9 @@ pub enum Notice {
     CannotCharge(String),
     /// A drive could not go on, for this reason. The robot will try again.
     Blocked(String),
-    /// Nobody knows where the load is, for this reason. [`GivenBack`](Self::GivenBack) follows.
+    /// The work that starts next may have been begun before, by this robot or by another, so a part of it may be done.
+    Repeated,
+    /// Nobody knows how much of the work is done, for this reason. [`GivenBack`](Self::GivenBack) follows.
     InDoubt(String),
     /// The body is still [busy](Progress::Busy) with work that was cancelled, or that makes way for other work. It may take
     /// this long to wind it down, as by stowing its arm, and gets no command but halts until it has finished.

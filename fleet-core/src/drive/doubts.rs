@@ -9,7 +9,7 @@ use crate::time::Time;
 /// How often the node learns pose and battery of an idle body.
 pub(super) const TELL: Duration = Duration::from_millis(250);
 /// The component of a body's health that decides whether the body may move.
-const SAFETY: &str = "safety";
+pub(super) const SAFETY: &str = "safety";
 
 #[derive(Debug, Default)]
 pub(super) struct Doubts {

@@ -4,6 +4,7 @@ use core::time::Duration;
 
 use super::body::{Body, Progress};
 use super::command::{BodyCommand, Target};
+use super::guarded::Guarded;
 use super::motion::{Motion, QUIET};
 use super::poses::{Bearings, Poses};
 use super::reach::Passage;
@@ -19,7 +20,7 @@ pub(super) const NOWHERE: Place = Place::at(f64::NAN, f64::NAN);
 
 #[derive(Debug)]
 pub(super) struct Machine<B> {
-    body: B,
+    body: Guarded<B>,
     state: BodyState,
     motion: Motion,
     poses: Poses,
@@ -33,7 +34,8 @@ pub(super) struct Machine<B> {
 
 impl<B: Body> Machine<B> {
     /// Halts `body`: it may still follow a command of an earlier process.
-    pub(super) fn new(mut body: B) -> Self {
+    pub(super) fn new(body: B) -> Self {
+        let mut body = Guarded::new(body);
         body.obey(BodyCommand::Halt);
         Machine {
             body,
@@ -46,12 +48,12 @@ impl<B: Body> Machine<B> {
         }
     }
 
-    pub(super) const fn body(&self) -> &B {
+    pub(super) const fn body(&self) -> &Guarded<B> {
         &self.body
     }
 
     /// For all but commands that move it.
-    pub(super) const fn body_mut(&mut self) -> &mut B {
+    pub(super) const fn body_mut(&mut self) -> &mut Guarded<B> {
         &mut self.body
     }
 

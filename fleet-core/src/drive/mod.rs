@@ -152,6 +152,7 @@ mod course;
 mod doubts;
 mod executor;
 mod falls;
+mod guarded;
 mod lines;
 mod load_check;
 mod machine;

@@ -6,6 +6,7 @@ use core::fmt;
 use core::time::Duration;
 
 use super::body::Body;
+use super::guarded::Guarded;
 use super::machine::NOWHERE;
 use super::poses::Bearings;
 use super::state::{BodyState, Mode};
@@ -167,8 +168,10 @@ pub(super) struct Reply {
     pub(super) is_suspended: bool,
     /// Whether the node has the task in hand too.
     pub(super) is_in_hand: bool,
-    /// Whether work that changes the load has begun for the task, and has not been reported as ended.
-    pub(super) is_load_open: bool,
+    /// Whether a pick, a drop or an action is announced for the task, and has not been reported as ended.
+    pub(super) has_open_effect: bool,
+    /// Whether an earlier owner of the task may have begun the work at its next stop.
+    pub(super) is_repeated: bool,
     /// The number of the work to which the robot has committed for the task, and those of the work that it has left open.
     pub(super) work: Option<u64>,
     unsettled: Vec<u64>,
@@ -254,7 +257,7 @@ impl Query {
     /// Returns whether the robot has a pose that it believes.
     fn update_node(&mut self, turn: &mut Turn<'_>) -> bool {
         // Under traffic control, its granted floor keeps other robots out of the resources ahead of such a body.
-        let drives_on = self.state.stops_by_itself == Some(false)
+        let drives_on = self.state.stops_by_itself != Some(true)
             && !self.posture.is_still
             && !turn.node.keeps_to_grants();
         turn.node.set_drives_on(drives_on);
@@ -334,7 +337,8 @@ impl Query {
                 .find_map(|(holds, doubt)| holds.then_some(doubt)),
             is_suspended: self.is_suspended,
             is_in_hand: self.is_in_hand(turn),
-            is_load_open: self.task.is_some_and(|(task, ..)| node.is_load_open(task)),
+            has_open_effect: self.task.is_some_and(|(task, ..)| node.has_open_effect(task)),
+            is_repeated: self.task.is_some_and(|(task, ..)| node.is_repeated(task)),
             work: self.task.and_then(|(task, ..)| node.work_of(task)),
             unsettled: node.unsettled_work(),
             lacks_resource: self.task.is_some_and(|(task, ..)| node.lacks_resource(task, now)),
@@ -354,7 +358,7 @@ impl Query {
 
 impl Reply {
     /// Tells the node what `body` knows of the work that the robot has left open.
-    pub(super) fn settle(&self, body: &mut impl Body, node: &mut impl NodeAccess) {
+    pub(super) fn settle(&self, body: &mut Guarded<impl Body>, node: &mut impl NodeAccess) {
         for &number in &self.unsettled {
             if let Some(outcome) = body.outcome(number) {
                 node.with_turn(move |turn| turn.node.settle_work(turn.now, number, outcome, turn.travel));

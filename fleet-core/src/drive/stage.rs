@@ -6,7 +6,6 @@ use core::time::Duration;
 use super::command::Target;
 use super::query::Standstill;
 use crate::epoch::Epoch;
-use crate::load::Load;
 use crate::movement::Intent;
 use crate::output::Event;
 use crate::place::Place;
@@ -103,16 +102,18 @@ pub(super) struct Job {
 
 impl Job {
     /// Whether the work at its stop picks up or puts down.
-    pub(super) fn changes_load(&self) -> bool {
-        self.task.stops()[self.stop].load != Load::ZERO
+    pub(super) fn has_effect(&self) -> bool {
+        self.task.has_effect_at(self.stop)
+    }
+
+    /// Whether work that ends in doubt is more than a failed attempt.
+    pub(super) fn waits_in_doubt(&self) -> bool {
+        self.has_effect() || self.task.is_done_once()
     }
 
     /// Whether the body has picked up more for the task than it has put down.
     pub(super) fn has_load(&self) -> bool {
-        let done = self.task.stops()[..self.stop].iter();
-        !done
-            .fold(Load::ZERO, |sum, stop| sum + stop.load)
-            .fits(&Load::ZERO)
+        !self.task.is_empty_before(self.stop)
     }
 }
 

@@ -86,7 +86,7 @@ pub struct BodyState {
     pub goal_tolerance: Option<f64>,
     /// The metres from the pose to the end of the latest drive, for a body that has its own points for places.
     pub distance_to_goal: Option<f64>,
-    /// See [`Body::stops_by_itself`](super::Body::stops_by_itself). `None` counts as `true`, with a warning.
+    /// See [`Body::stops_by_itself`](super::Body::stops_by_itself). `None` counts as `false`.
     pub stops_by_itself: Option<bool>,
     /// See [`Body::rides_lifts`](super::Body::rides_lifts).
     pub rides_lifts: bool,

@@ -167,9 +167,12 @@ impl<'a> Line<'a> {
             }
             Event::Stranger(stranger) => Line::error("a node of another fleet is in reach").detail(stranger),
             Event::NotAccepted(task) => Line::error("the task has never reached a majority").task(*task),
-            Event::WatchdogAssumed => Line::warn(
-                "the body counts as having a watchdog only by default: implement `stops_by_itself`",
-            ),
+            Event::Overloaded(robot) => {
+                Line::warn("critical tasks keep all other work from the robot").robot(*robot)
+            }
+            Event::JobOverdue => {
+                Line::warn("a job is overdue, so the node computes on its own thread for now")
+            }
             Event::Way => Line::debug("the robot's granted floor has changed"),
             Event::RobotRefused(robot) => {
                 Line::error("the robot does not keep to traffic control, and gets no tasks").robot(*robot)

@@ -3,6 +3,7 @@
 use core::time::Duration;
 
 use super::body::{Body, Notice, Progress};
+use super::guarded::Guarded;
 use crate::output::StopReason;
 use crate::time::Time;
 
@@ -28,7 +29,7 @@ impl WindDown {
         }
     }
 
-    pub(super) fn note_look(&mut self, now: Time, progress: &Progress, body: &mut impl Body) {
+    pub(super) fn note_look(&mut self, now: Time, progress: &Progress, body: &mut Guarded<impl Body>) {
         if *progress != Progress::Busy {
             *self = WindDown::None;
         } else if *self == WindDown::Allowed {

@@ -68,6 +68,16 @@ pub(crate) enum Vote {
 }
 
 impl Witness {
+    /// No robot has begun `task`, because it is not released yet. A robot whose lease has ended will not begin it either.
+    pub(crate) fn write_off_takers(&mut self, task: TaskId, now: Time) {
+        let holder = self.holder(task, now);
+        for (robot, epoch) in Vec::from_iter(self.ledger.takers(task)) {
+            if holder.is_none_or(|(holder, _)| holder != robot) {
+                self.ledger.note_return(task, robot, epoch);
+            }
+        }
+    }
+
     /// The first phase.
     pub(crate) fn promise_change(
         &mut self,

@@ -1,6 +1,7 @@
 //! What a robot may have done for a task, and what it carries: facts that no timeout changes.
 
 use alloc::vec::Vec;
+use core::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
@@ -24,8 +25,8 @@ pub(crate) type Key = (Option<TaskId>, RobotId, UtcTime);
 
 /// How far a robot has come with work that cannot be undone, and what it carries for that work.
 ///
-/// A robot commits before the work at each stop of a task that has a load or [asks](OnLoss::Ask). The robot and the
-/// witnesses keep the commitment in their journals. Only the robot's report or a person changes it.
+/// A robot commits before the work at each stop of a task that has a load or an action, or that [asks](OnLoss::Ask). The
+/// robot and the witnesses keep the commitment in their journals. Only the robot's report or a person changes it.
 /// [`Node::commitments`](crate::Node::commitments) lists them.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 pub struct Commitment {
@@ -37,6 +38,9 @@ pub struct Commitment {
     pub(crate) is_released: bool,
     /// A person has taken the load off.
     pub(crate) is_cleared: bool,
+    /// Other robots have done the stops before this one. Frames and journal entries have it after the other fields.
+    #[serde(skip)]
+    pub(crate) first_stop: u32,
 }
 
 /// The part of a commitment that only its robot writes.
@@ -84,6 +88,7 @@ pub(crate) enum CommitmentMessage {
     Store {
         boot: u32,
         ask: u32,
+        #[serde(with = "with_first_stops")]
         commitments: Vec<Commitment>,
         lacks: Vec<TaskId>,
     },
@@ -91,12 +96,34 @@ pub(crate) enum CommitmentMessage {
     Stored {
         boot: u32,
         ask: u32,
+        #[serde(with = "with_first_stops")]
         commitments: Vec<Commitment>,
     },
     /// A task that the robot lacks.
     Content(TaskRecord),
     /// What a witness with this restart count has stored, for the other witnesses.
-    Share { boot: u32, commitments: Vec<Commitment> },
+    Share {
+        boot: u32,
+        #[serde(with = "with_first_stops")]
+        commitments: Vec<Commitment>,
+    },
+}
+
+mod with_first_stops {
+    use alloc::vec::Vec;
+
+    use serde::{Deserialize, Deserializer, Serializer};
+
+    use super::Commitment;
+
+    pub(super) fn serialize<S: Serializer>(commitments: &[Commitment], to: S) -> Result<S::Ok, S::Error> {
+        to.collect_seq(commitments.iter().map(|one| (one, one.first_stop)))
+    }
+
+    pub(super) fn deserialize<'de, D: Deserializer<'de>>(from: D) -> Result<Vec<Commitment>, D::Error> {
+        let whole = |(one, first_stop)| Commitment { first_stop, ..one };
+        Ok(Vec::deserialize(from)?.into_iter().map(whole).collect())
+    }
 }
 
 impl Commitment {
@@ -110,7 +137,7 @@ impl Commitment {
     /// Whether each robot commits to `task`, whatever its body.
     pub(crate) fn is_needed_for(task: &Task) -> bool {
         let asks = task.on_loss() == OnLoss::Ask && task.assurance() == Assurance::Exclusive;
-        asks || task.has_load()
+        asks || task.has_load() || (task.is_done_once() && task.actions().next().is_some())
     }
 
     /// Returns the task. `None` stands for the load that finished tasks have left on the robot.
@@ -123,7 +150,12 @@ impl Commitment {
         self.key.1
     }
 
-    /// Returns how many stops of the task the robot has finished.
+    /// Returns the number of the stop at which the robot began. Other robots have done the stops before it.
+    pub const fn first_stop(&self) -> u32 {
+        self.first_stop
+    }
+
+    /// Returns how many stops of the task are finished, by this robot or before its [first stop](Self::first_stop).
     pub const fn stops_done(&self) -> u32 {
         self.report.stops_done
     }
@@ -223,6 +255,17 @@ impl Commitment {
         ))
     }
 
+    /// Whether it belongs to this `record`. A robot that was off for days may tell of a forgotten task whose id is in use again.
+    pub(crate) fn is_of(&self, record: &TaskRecord, remember: Duration) -> bool {
+        record.submitted <= self.began() + remember / 2
+    }
+
+    /// How many stops of the task of this `record` are finished. `None` if the commitment says nothing of that.
+    pub(crate) fn progress_of(&self, record: &TaskRecord, remember: Duration) -> Option<u32> {
+        let is_live = !record.state.phase.is_terminal() && !self.is_done();
+        (is_live && self.is_of(record, remember)).then_some(self.stops_done())
+    }
+
     pub(crate) fn is_unloaded_by(&self, task: TaskId) -> bool {
         self.unloading_tasks().any(|id| id == task)
     }
@@ -269,6 +312,6 @@ impl Commitment {
     /// Whether a node may store it: it comes from the network.
     pub(crate) fn is_valid(&self) -> bool {
         let is_long = matches!(&self.report.left, Some(News::Failed(reason)) if reason.len() > Self::REASON);
-        !is_long && self.place().check().is_ok()
+        !is_long && (self.first_stop as usize) < crate::limits::STOPS && self.place().check().is_ok()
     }
 }

@@ -308,6 +308,7 @@ mod tests {
             seen: (key.2, Place::at(0.0, 0.0)),
             is_released: false,
             is_cleared: false,
+            first_stop: 0,
         }
     }
 

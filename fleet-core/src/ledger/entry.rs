@@ -12,8 +12,10 @@ use crate::message::{Drain, Halt};
 use crate::record::{Order, TaskRecord, TaskState};
 use crate::sorted::SortedMap;
 
-/// The version of the encoding that this library writes, and the only one that it reads.
+/// The version of the encoding of most entries.
 const VERSION: u8 = 1;
+/// The version of a commitment whose robot began at a later stop. The number of that stop follows the entry.
+const WITH_FIRST_STOP: u8 = 2;
 
 /// One entry of a node's journal. A witness that replays all entries in order has its memory back. New variants come
 /// last, because the number of a variant is part of the format.
@@ -105,6 +107,13 @@ pub enum Entry {
     HandedOver,
     /// The robot is no witness at this restart count. Until [`Regained`](Entry::Regained) or [`Started`](Entry::Started), it has not voted.
     NoVoteSince(u32),
+    /// Robots have come so far with a task that the next one does not begin at the first stop.
+    Progress {
+        /// The task.
+        task: TaskId,
+        /// How many of its stops are finished.
+        stops: u32,
+    },
 }
 
 /// Why bytes could not be read as an entry.
@@ -112,7 +121,7 @@ pub enum Entry {
 #[non_exhaustive]
 pub enum EntryError {
     /// The entry has this other version of the format.
-    #[error("the entry is of version {0}, this library reads {VERSION}")]
+    #[error("the entry is of version {0}, this library reads up to {WITH_FIRST_STOP}")]
     Version(u8),
     /// The entry is empty, truncated or damaged, or has a value that is not valid.
     #[error("the entry is damaged")]
@@ -127,7 +136,7 @@ impl Entry {
             Entry::Record(record) => record.state.settled,
             Entry::Promise { epoch, lease, .. } => *epoch == Epoch::ZERO && !lease, // the digest of an ended task
             Entry::Buried { .. } | Entry::Drain { .. } | Entry::Halt(_) | Entry::Commitment(_) => true,
-            Entry::Uptime(_) => true,
+            Entry::Uptime(_) | Entry::Progress { .. } => true,
             _ => false,
         }
     }
@@ -136,7 +145,7 @@ impl Entry {
     pub(crate) fn is_dropped_at(&self, me: NodeId) -> bool {
         match self {
             Entry::Record(_) | Entry::State { .. } | Entry::Promise { .. } | Entry::Result(_) => true,
-            Entry::Buried { .. } | Entry::Forgotten(_) | Entry::Uptime(_) => true,
+            Entry::Buried { .. } | Entry::Forgotten(_) | Entry::Uptime(_) | Entry::Progress { .. } => true,
             Entry::Commitment(commitment) => commitment.robot() != me.robot(),
             _ => false,
         }
@@ -200,8 +209,14 @@ impl Entry {
 
     /// Encodes the entry as bytes for a [journal](crate::journal).
     pub fn encode(&self) -> Vec<u8> {
+        let bytes = match self {
+            Entry::Commitment(commitment) if commitment.first_stop > 0 => {
+                postcard::serialize_with_flavor(&(self, commitment.first_stop), alloc::vec![WITH_FIRST_STOP])
+            }
+            _ => postcard::serialize_with_flavor(self, alloc::vec![VERSION]),
+        };
         // Every entry is plain data in memory: serialising it into a growing vector cannot fail.
-        postcard::serialize_with_flavor(self, alloc::vec![VERSION]).expect("entries are serialisable")
+        bytes.expect("entries are serialisable")
     }
 
     /// Decodes an entry of a journal.
@@ -210,11 +225,16 @@ impl Entry {
     /// If the bytes are of another version, or no valid entry.
     pub fn decode(bytes: &[u8]) -> Result<Entry, EntryError> {
         let (version, body) = bytes.split_first().ok_or(EntryError::Damaged)?;
-        if *version != VERSION {
+        if ![VERSION, WITH_FIRST_STOP].contains(version) {
             return Err(EntryError::Version(*version));
         }
-        match postcard::take_from_bytes(body) {
-            Ok((entry, [])) => Ok(entry),
+        match (*version, postcard::take_from_bytes(body)) {
+            (VERSION, Ok((entry, []))) => Ok(entry),
+            // A task has so few stops that the number of one takes a single byte.
+            (WITH_FIRST_STOP, Ok((Entry::Commitment(mut commitment), [stop @ 1..128]))) => {
+                commitment.first_stop = u32::from(*stop);
+                Ok(Entry::Commitment(commitment))
+            }
             _ => Err(EntryError::Damaged),
         }
     }

@@ -241,6 +241,9 @@ impl Witness {
             let state = after.clone();
             self.store(Entry::State { task, state, order });
         }
+        if let Phase::Running(stops) = after.phase {
+            self.note_progress(task, stops);
+        }
         if before != after || is_displaced {
             if after.settled {
                 self.note_end(task, now);

@@ -215,8 +215,19 @@ impl Witness {
     /// Notes that `robot` owns `task` under `epoch`, by the grants of a majority. `stops` is how many stops it has
     /// finished; `None` if it has not begun.
     pub fn holds(&mut self, robot: RobotId, task: TaskId, epoch: Epoch, stops: Option<u32>, now: Time) {
+        // Finished work is a fact, even if the task has a later owner.
+        stops
+            .into_iter()
+            .for_each(|stops| self.note_progress(task, stops));
         let phase = stops.map_or(Phase::Held, Phase::Running);
         self.said(robot, task, epoch, phase, now);
+    }
+
+    /// Notes that some robot has begun `task`, and has finished this many `stops`.
+    pub(crate) fn note_progress(&mut self, task: TaskId, stops: u32) {
+        if self.ledger.raise_progress(task, stops) {
+            self.store(Entry::Progress { task, stops });
+        }
     }
 
     /// Takes final news of `robot` on a task that it owned under `epoch`.
@@ -283,6 +294,9 @@ impl Witness {
             self.note_end(task, now);
         }
         self.ledger.insert(record, now);
+        if let Phase::Running(stops) = after.phase {
+            self.note_progress(task, stops);
+        }
         self.miss_actions(task);
         self.changed(task, None, after);
     }

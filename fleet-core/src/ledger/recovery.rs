@@ -142,10 +142,14 @@ impl Witness {
         }
         let (tasks, _) = self.ledger.after(after, self.rules.batch);
         let (tasks, more) = self.ledger.after(after, self.fitting(tasks.into_iter()));
-        let (mut records, mut ended) = (Vec::new(), Vec::new());
+        let (mut records, mut ended, mut progress) = (Vec::new(), Vec::new(), Vec::new());
         for task in tasks {
             match self.ledger.get(task) {
-                Some(known) => records.push((known.record.clone(), known.promise.epoch)),
+                Some(known) => {
+                    records.push((known.record.clone(), known.promise.epoch));
+                    let stops = known.progress.filter(|_| !known.record.state.settled);
+                    progress.extend(stops.map(|stops| (task, stops)));
+                }
                 None => ended.extend(self.ledger.state(task).map(|state| (task, state.clone()))),
             }
         }
@@ -155,6 +159,7 @@ impl Witness {
             boot,
             after,
             records,
+            progress,
             ended,
             more,
             ready,

@@ -44,11 +44,17 @@ impl Witness {
             Between::Memory {
                 after,
                 records,
+                progress,
                 ended,
                 more,
                 ready,
                 ..
-            } => self.on_memory(from, after, records, ended, more, ready, now),
+            } => {
+                self.on_memory(from, after, records, ended, more, ready, now);
+                for (task, stops) in progress {
+                    self.note_progress(task, stops);
+                }
+            }
         }
     }
 

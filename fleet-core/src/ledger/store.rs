@@ -72,10 +72,20 @@ pub struct Known {
     pub record: TaskRecord,
     /// What this witness has promised for the task.
     pub promise: Promise,
+    /// The most stops that any robot has finished; `None` if no robot is known to have begun the task.
+    pub(crate) progress: Option<u32>,
     /// When it was settled here.
     pub(super) ended: Option<Time>,
     /// The bytes of the task in the journal.
     bytes: usize,
+}
+
+impl Known {
+    /// The stop at which the next robot begins.
+    pub(crate) fn first_stop(&self) -> u32 {
+        self.progress
+            .map_or(0, |stops| self.record.task.first_stop_after(stops))
+    }
 }
 
 /// All that a witness knows of tasks. Of a task that ended long ago, only the end is kept.
@@ -177,13 +187,15 @@ impl Ledger {
     /// A record, the first of its task or one with another content.
     pub(super) fn insert(&mut self, record: TaskRecord, now: Time) {
         let task = record.task.id();
-        let promise = self.known.get(&task).map_or(Promise::NONE, |known| known.promise);
+        let earlier = self.known.get(&task).map(|known| (known.promise, known.progress));
+        let (promise, progress) = earlier.unwrap_or((Promise::NONE, None));
         self.note(task, |ledger| {
             let ended = record.state.settled.then_some(now);
             let known = Known {
                 bytes: sizes::of_entry(&record.task),
                 record,
                 promise,
+                progress,
                 ended,
             };
             ledger.known.insert(task, Box::new(known));
@@ -261,6 +273,18 @@ impl Ledger {
     /// Whether a task that has not ended waits for this one, or is of its team.
     pub(super) fn is_needed(&self, task: TaskId) -> bool {
         self.needed.contains_key(&task)
+    }
+
+    /// A robot has finished this many stops of `task`. Returns whether the next robot therefore begins at a later stop.
+    pub(super) fn raise_progress(&mut self, task: TaskId, stops: u32) -> bool {
+        let known = self.known.get_mut(&task);
+        known
+            .filter(|known| known.progress < Some(stops))
+            .is_some_and(|known| {
+                let before = known.first_stop();
+                known.progress = Some(stops);
+                known.first_stop() > before
+            })
     }
 
     pub(super) fn promise_mut(&mut self, task: TaskId) -> Option<&mut Promise> {

@@ -243,6 +243,7 @@ impl Witness {
             Entry::Uptime(mark) => dates.mark(mark),
             Entry::Dropped => (self.ledger, self.recovery) = (Ledger::default(), Some(Recovery::default())),
             Entry::Result(result) => drop(self.ledger.join_result(&result)),
+            Entry::Progress { task, stops } => drop(self.ledger.raise_progress(task, stops)),
             Entry::Forgotten(task) => self.ledger.forget(task),
             Entry::Drain { .. }
             | Entry::Halt(_)
@@ -319,6 +320,10 @@ impl Witness {
         if epoch > owner.map_or(Epoch::ZERO, |(_, owned)| owned) {
             entries.push(promise((to, epoch), false));
         }
+        let progress = known
+            .progress
+            .filter(|_| !known.record.state.settled && known.first_stop() > 0);
+        entries.extend(progress.map(|stops| Entry::Progress { task, stops }));
         entries.extend(self.ledger.results(task).iter().cloned().map(Entry::Result));
         entries
     }

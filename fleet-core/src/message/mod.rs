@@ -38,6 +38,8 @@ pub struct Lot {
     pub task: Task,
     /// How urgent the task is, and how much each second of waiting costs.
     pub standing: Standing,
+    /// The stop at which the work begins. Other robots have done the stops before it.
+    pub first_stop: u32,
 }
 
 /// A robot's answer to one lot.
@@ -155,7 +157,8 @@ pub struct Heartbeat {
     pub free: (Pose, Duration),
     /// The tasks that the robot claims or owns.
     pub claims: Vec<Claim>,
-    /// Final news that no majority of the witnesses has noted yet: the task, its epoch, and the news.
+    /// Final news that no majority of the witnesses has noted yet: the task, its epoch, and the news. If the robot has left
+    /// a task half done, its [`Progress`](News::Progress) comes first.
     pub news: Vec<(TaskId, Epoch, News)>,
     /// People's orders for the claimed tasks, as far as the robot knows them. It forwards them, because the witness
     /// that took an order may have told nobody else.
@@ -244,6 +247,9 @@ pub struct Heard {
     pub leads: bool,
     /// How far the other robots of a team are, for each claimed task of a team that the robot has not begun.
     pub fellows: Vec<(TaskId, Fellows)>,
+    /// The newly claimed tasks that some robot has begun before, each with the number of its finished stops. A grant holds only
+    /// together with this, so a robot cannot own a task without knowing what is done.
+    pub progress: Vec<(TaskId, u32)>,
 }
 
 /// A coordinator's offer of a task to the robot that won it, or that is to do it by the coordinator's plan.
@@ -523,6 +529,8 @@ pub struct Posting {
     pub lapsed: Epoch,
     /// Whether the task's team has begun. From then on, the task counts as one without a team.
     pub begun: bool,
+    /// The stop at which the next robot begins. Other robots have done the stops before it.
+    pub first_stop: u32,
 }
 
 impl Posting {
@@ -600,6 +608,8 @@ pub enum Between {
         after: Option<TaskId>,
         /// Records of tasks whose content is still kept, each with the highest epoch that was promised.
         records: Vec<(TaskRecord, Epoch)>,
+        /// Those of them that a robot has begun, each with the number of its finished stops.
+        progress: Vec<(TaskId, u32)>,
         /// Tasks of which only the end is kept, and how they ended.
         ended: Vec<(TaskId, TaskState)>,
         /// Whether more tasks follow.

@@ -134,6 +134,26 @@ impl Job {
         }
     }
 
+    /// The job without this many of its first stops. `None` if no stop is left.
+    pub(crate) fn without_first(mut self, stops: usize) -> Option<Self> {
+        self.stops.get_mut(stops)?.leg = 0.0.into();
+        let finish = Finish {
+            since: self.since,
+            due: self.due,
+            deadline: self.deadline,
+            weight: self.weight,
+            haste: self.haste,
+        };
+        let rest = Job::from_parts(
+            self.key,
+            self.stops.split_off(stops),
+            self.release,
+            finish,
+            self.urgency,
+        );
+        Some(rest.with_prices(self.prices))
+    }
+
     pub(crate) fn with_prices(mut self, prices: Option<OwnPrices>) -> Self {
         self.prices = prices;
         self

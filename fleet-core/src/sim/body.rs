@@ -61,6 +61,8 @@ pub(super) struct Body {
     cargo: SortedMap<Option<TaskId>, Load>,
     /// The stop of its latest work, how the end of that work changes its load, and whether the stop is the last.
     stop: (usize, Load, bool),
+    /// The stops at which it has finished the work, in order.
+    pub(super) finished: Vec<(TaskId, usize)>,
     safety: Safety,
     is_empty: bool,
     /// Whether its route is of lines that it was told to follow.
@@ -129,6 +131,7 @@ impl Body {
             action: (0, None),
             cargo: SortedMap::new(),
             stop: (0, Load::ZERO, false),
+            finished: Vec::new(),
             safety: Safety::default(),
             is_empty: false,
             is_led: false,
@@ -495,6 +498,7 @@ impl Body {
             },
             Command::Brake(Some(to)) => next = Command::SetOut(to),
             Command::Work(task) => {
+                self.finished.push((task, self.stop.0));
                 let ((_, change, is_last), cargo) = (self.stop, &mut self.cargo);
                 let load = cargo.remove(&Some(task)).unwrap_or_default() + change;
                 let of = (!is_last).then_some(task);

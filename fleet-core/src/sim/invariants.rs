@@ -66,6 +66,7 @@ pub struct Invariants {
     idle: Duration,
     frame_budget: FrameBudget,
     loads: super::loads::Checks,
+    pub(super) stops: super::loads::Stops,
     config: Config,
     next_look: Time,
     /// What a robot has just set out for, for the first time.
@@ -170,6 +171,7 @@ impl Invariants {
             idle: longest_wait(config),
             frame_budget: FrameBudget::new(config, robots.len()),
             loads: super::loads::Checks::default(),
+            stops: super::loads::Stops::default(),
             config: config.clone(),
             next_look: calm,
             set_out: None,
@@ -225,6 +227,9 @@ impl Invariants {
         }
         if let Err(what) = self.loads.look(sim) {
             self.fail(now, "B1", what);
+        }
+        if let Err(what) = self.stops.look(sim) {
+            self.fail(now, "B5", what);
         }
         let before = if self.moment.0 == now { self.moment.1 } else { 0 };
         self.moment = (now, before + 1);
@@ -599,6 +604,7 @@ impl Invariants {
 
     /// The only witness has forgotten what was.
     fn forget(&mut self) {
+        self.stops.forget();
         for known in self.tasks.values_mut() {
             (known.started, known.forgotten) = (None, known.ended.is_some());
             known.starters.clear();
@@ -637,6 +643,7 @@ impl Observer for Invariants {
             }
         );
         self.loads.observe(happening);
+        self.stops.observe(happening);
         match happening {
             Happening::Submitted(task) => {
                 let known = TrackedTask {

@@ -256,6 +256,12 @@ impl Watch<'_> {
     fn verdict(mut self, violation: Option<Violation>, over: Time) -> Verdict {
         self.coverage.count("frame: sent", self.frames_sent);
         self.coverage.count("frame: lost", self.frames_lost);
+        if self.invariants.stops.excused > 0 {
+            self.coverage.count(
+                "task: stop repeated after a reopening",
+                self.invariants.stops.excused,
+            );
+        }
         Verdict {
             violation,
             coverage: self.coverage,

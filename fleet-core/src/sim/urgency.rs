@@ -13,6 +13,7 @@ use crate::sorted::{SortedMap, SortedSet};
 use crate::task::{Priority, Task};
 use crate::time::UtcTime;
 use crate::travel::{Euclidean, Travel};
+use crate::urgency::PriorityScheme;
 
 /// Times are rounded, and a robot knows its place only so well.
 const NEGLIGIBLE: Duration = Duration::from_millis(10);
@@ -43,7 +44,14 @@ impl Sim {
         };
         let (with, without) = (walk(None), walk(Some(first.id())));
         let class = |task: &TaskId| tasks.get(task).map_or(Priority::Low, |task| task.priority());
-        let first_class = inherited_class(first, tasks);
+        // A task that was passed over gets the share of its priority (L2).
+        let urgency = node.planned_urgency(first.id());
+        let is_ahead_of =
+            |class: &Priority| urgency.is_some() && urgency == self.config.scheme.ahead_of(*class);
+        let first_class = Priority::ALL
+            .into_iter()
+            .filter(is_ahead_of)
+            .fold(inherited_class(first, tasks), Ord::max);
         let has_due = |task: &TaskId| tasks.get(task).is_some_and(|task| task.due().is_some());
         let waits = |(task, end): &(&TaskId, &UtcTime)| {
             class(task) > first_class

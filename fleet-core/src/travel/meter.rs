@@ -10,6 +10,7 @@ use core::hash::{Hash, Hasher};
 use core::time::Duration;
 
 use super::{PlaceError, Travel};
+use crate::panics::catch;
 use crate::place::{Place, Point};
 
 /// A call begins no further step of a long computation after this much work.
@@ -106,7 +107,8 @@ impl Meter {
     }
 }
 
-/// A map that is lent to one call: it answers with [estimates](Travel::estimate), and charges them to a meter.
+/// A map that is lent to one call: it answers with [estimates](Travel::estimate), and charges them to a meter. If the
+/// map panics, there is no way.
 pub(crate) struct Metered<'a, T: ?Sized = dyn Travel + 'a> {
     map: &'a mut T,
     meter: &'a mut Meter,
@@ -167,24 +169,25 @@ impl<T: Travel + ?Sized> Travel for Metered<'_, T> {
         };
         self.expect(from);
         self.expect(to);
-        self.map.estimate(from, to)
+        catch(|| self.map.estimate(from, to)).unwrap_or_default()
     }
 
     fn check(&self, place: Place) -> Result<(), PlaceError> {
-        self.map.check(place)
+        // Such a place has no ways either, so its task waits.
+        catch(|| self.map.check(place)).unwrap_or(Ok(()))
     }
 
     fn path(&mut self, from: Place, to: Place) -> Option<Vec<Point>> {
         self.charge_path();
-        self.map.path(from, to)
+        catch(|| self.map.path(from, to)).unwrap_or_default()
     }
 
     fn paths(&mut self, from: Place, to: Place) -> Option<Vec<Vec<Point>>> {
         self.charge_path();
-        self.map.paths(from, to)
+        catch(|| self.map.paths(from, to)).unwrap_or_default()
     }
 
     fn prepare(&mut self, place: Place) {
-        self.map.prepare(place);
+        let _ = catch(|| self.map.prepare(place));
     }
 }

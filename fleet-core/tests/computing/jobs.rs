@@ -24,6 +24,8 @@ struct Site {
     awards: BTreeMap<TaskId, RobotId>,
     /// The longest time that the map has searched in one step of the coordinator.
     longest: Duration,
+    /// How often the coordinator has said that a job is overdue.
+    overdue: usize,
 }
 
 impl Site {
@@ -47,6 +49,7 @@ impl Site {
             robots: (1..=20).map(robot).collect(),
             awards: BTreeMap::new(),
             longest: Duration::ZERO,
+            overdue: 0,
         };
         site.run(Duration::from_secs(5), |_| {});
         for task in orders(240) {
@@ -64,6 +67,7 @@ impl Site {
             self.longest = self.longest.max(self.map.spent.get() - before);
             lend(self);
             while let Some(event) = self.chief.next_event() {
+                self.overdue += usize::from(event == Event::JobOverdue);
                 if let Event::Awarded(award) = event {
                     self.awards.entry(award.task).or_insert(award.robot);
                 }
@@ -175,4 +179,11 @@ fn a_job_that_is_never_given_back_is_begun_anew() {
         before.poll_timeout(),
         "a late job is ignored"
     );
+    assert_eq!(site.overdue, 1);
+
+    // The thread has answered after all, so it gets the next jobs.
+    for task in orders(480).into_iter().skip(240) {
+        site.chief.turn(site.now, &mut site.map).submit(task).unwrap();
+    }
+    assert!(with_thread(&mut site) > 0);
 }

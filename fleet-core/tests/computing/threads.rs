@@ -31,6 +31,10 @@ struct Cart {
 }
 
 impl Body for Cart {
+    fn stops_by_itself(&self) -> bool {
+        true
+    }
+
     fn read_state(&self) -> BodyState {
         let mut state = BodyState::of(self);
         state.footprint = self.footprint;

@@ -120,6 +120,21 @@ fn the_only_witness_waits_for_a_second_opinion_after_a_start_with_a_wrong_calend
 }
 
 #[test]
+fn no_deadline_fails_while_the_only_robot_contradicts_the_only_witness() {
+    let mut site = fleet(&[0], &[0]);
+    submit(&mut site, 300, 600);
+    site.run(1.0);
+    site.kill(0);
+    site.run(10.0);
+    let node = Node::coordinator(config(1), config(1).witnesses[0], 2).unwrap();
+    let node = node.with_memory(site.journals[&0].clone()).unwrap();
+    let again = start(&mut site, node, 950, 48 * HOUR);
+    site.run(60.0);
+    assert!(site.is_inside(again));
+    assert!(!matches!(site.phase(again, 1).unwrap(), Phase::Failed(_)));
+}
+
+#[test]
 fn a_witness_with_another_setting_of_the_application_is_kept_out() {
     let (mut site, config) = (Site::new(), config(5));
     let zones = [

@@ -258,8 +258,8 @@ fn a_witness_refuses_a_task_that_has_lost_its_actions() {
 #[test]
 fn large_actions_and_results_keep_to_the_frames_when_a_witness_gets_its_memory_back() {
     let mut site = Site::new(3, Strategy::Centralized);
-    // Three bytes a character, so that the limit falls into one.
-    let item = "€".repeat(330);
+    // With `pick item=` before it, each result is one byte below the limit.
+    let item = "€".repeat(167);
     (1..=40).for_each(|k| site.submit(0, order(k, &item)).unwrap());
     site.run(30);
     site.restart(2, 2, Vec::new());

@@ -118,6 +118,22 @@ fn a_task_that_a_robot_has_done_unheard_is_not_changed() {
 }
 
 #[test]
+fn a_task_that_is_not_released_yet_is_changed_although_its_robot_is_gone() {
+    let mut fleet = Fleet::replicated(3, [robot(1, 0.0)]);
+    let mut spec = task(1, 5.0);
+    spec.release = Some(UtcTime::from_micros(fleet.now.as_micros() as i64) + Duration::from_secs(3_600));
+    fleet.submit(spec);
+    fleet.wait(5.0, |fleet| fleet.is_owned(1));
+    fleet.run(3.0);
+    fleet.leave(1);
+    fleet.run(30.0);
+    assert_eq!(
+        change(&mut fleet, CHIEF, urgent()).unwrap().priority(),
+        Priority::High
+    );
+}
+
+#[test]
 fn a_leader_that_has_missed_a_change_does_not_fail_the_task_by_its_old_deadline() {
     let mut fleet = Fleet::replicated(3, []);
     let mut spec = task(1, 5.0);

@@ -18,6 +18,7 @@ fn lot(number: u32, spec: TaskSpec) -> Lot {
         number,
         task,
         standing,
+        first_stop: 0,
     }
 }
 

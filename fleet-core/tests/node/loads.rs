@@ -6,7 +6,7 @@ use fleet_core::message::{Message, Refusal};
 use fleet_core::travel::Euclidean;
 use fleet_core::{
     Assurance, Event, Load, Node, OnLoss, Place, Pose, Priority, Report, ReportError, Robot, RobotSpec, Stop,
-    Strategy, TaskId, TaskSpec, Waiting,
+    Strategy, SubmitError, TaskId, TaskSpec, Waiting,
 };
 
 use crate::node::fleet::{Fleet, robot, robot_id, task, task_id};
@@ -149,6 +149,7 @@ fn an_end_that_only_one_witness_tells_of_gives_no_begun_task_to_another_robot() 
     assert_eq!(starts(&fleet, 2), [0; 0]);
     assert_eq!(stranded(&mut fleet).len(), 1);
 
+    assert!(clear(&mut fleet));
     reopen(&mut fleet);
     fleet.wait(10.0, |fleet| fleet.permit_of(2, 1));
 }
@@ -191,7 +192,7 @@ fn the_robot_with_the_load_goes_on_from_its_stop() {
             restart_witnesses(fleet);
         },
     ];
-    for on_loss in [OnLoss::Ask, OnLoss::Retry] {
+    for on_loss in [OnLoss::Ask, OnLoss::Retry, OnLoss::Resume] {
         for (number, fault) in faults.iter().enumerate() {
             let mut fleet = loaded(on_loss);
             fault(&mut fleet);
@@ -250,9 +251,13 @@ fn a_begun_task_that_asks_waits_however_it_leaves_its_robot() {
             }),
             "{number}"
         );
+        let refusal = fleet.chief().turn(now, &mut Euclidean).reopen(task_id(1));
+        assert_eq!(refusal, Err(SubmitError::Loaded(robot_id(1))), "{number}");
+        fleet.leave(1);
+        assert!(clear(&mut fleet));
+        fleet.run(1.0);
         reopen(&mut fleet);
         fleet.wait(15.0, |fleet| starts(fleet, 2) == [0]);
-        assert_eq!(stranded(&mut fleet).len(), 1, "{number}");
     }
 }
 
@@ -276,6 +281,70 @@ fn a_witness_that_lost_its_journal_gets_the_commitments_back() {
         fleet.run(15.0);
     }
     assert_eq!((starts(&fleet, 2), stranded(&mut fleet).len()), (vec![], 1));
+}
+
+#[test]
+fn finished_stops_outlast_compacted_and_lost_journals() {
+    let mut spec = delivery(1, OnLoss::Resume);
+    spec.stops.extend(spec.stops.clone());
+    let mut fleet = Fleet::replicated(3, [carrier(1, 0.0)]);
+    fleet.submit(spec);
+    fleet.wait(1.5, |fleet| fleet.permit_of(1, 1));
+    for _ in 0..2 {
+        assert_eq!(try_report(&mut fleet, 1, READY), Err(ReportError::NotCommitted));
+        fleet.report(1, 1, READY);
+        fleet.report(1, 1, Report::StopDone);
+    }
+    fleet.run(1.5);
+    fleet.leave(1);
+    for k in 0..3 {
+        let memory = fleet.nodes[&witness(k)].memory().collect();
+        fleet.journals.insert(witness(k), memory);
+    }
+    restart_witnesses(&mut fleet);
+    for k in 0..3 {
+        fleet.run(15.0);
+        fleet.restart(witness(k), false);
+    }
+    fleet.join(carrier(2, 0.0), 1);
+    fleet.wait(30.0, |fleet| starts(fleet, 2) == [2]);
+
+    // The second robot's commitment says where it began, also when it is read from a journal.
+    assert_eq!(try_report(&mut fleet, 2, READY), Err(ReportError::NotCommitted));
+    restart_witnesses(&mut fleet);
+    let all = fleet.chief().commitments();
+    let second = all.iter().find(|one| one.robot() == robot_id(2));
+    assert_eq!(second.unwrap().first_stop(), 2);
+}
+
+#[test]
+fn a_robot_that_has_done_nothing_frees_its_task_and_a_doubt_makes_it_wait() {
+    let ready = Report::Ready {
+        stops_by_itself: false,
+    };
+    for spec in [task(1, 0.0), delivery(1, OnLoss::default())] {
+        let after = |end: Report| {
+            let mut fleet = at_first_stop(spec.clone());
+            assert_eq!(
+                try_report(&mut fleet, 1, ready.clone()),
+                Err(ReportError::NotCommitted)
+            );
+            fleet.report(1, 1, ready.clone());
+            fleet.report(1, 1, end);
+            fleet.run(60.0);
+            fleet
+        };
+        assert_eq!(starts(&after(Report::Failed("the bin is empty".into())), 2), [0]);
+
+        let mut fleet = after(Report::InDoubt("the gripper is gone".into()));
+        assert_eq!((starts(&fleet, 1), starts(&fleet, 2)), (vec![0], vec![]));
+        let now = fleet.now;
+        let why = fleet.chief().why_waiting(now, task_id(1));
+        assert!(
+            matches!(&why, Some(Waiting::Committed { why, has_failed: true, .. }) if why.contains("the gripper is gone")),
+            "{why:?}"
+        );
+    }
 }
 
 #[test]

@@ -271,6 +271,7 @@ fn bar(fleet: &mut Fleet, k: u128) -> Epoch {
         known: true,
         leads: true,
         fellows: Vec::new(),
+        progress: Vec::new(),
     };
     fleet.deliver(witness(2), robot_id(1).node(), &Message::Heard(heard));
     higher

@@ -84,6 +84,7 @@ pub(super) struct Cart {
     /// The load that it tells together with the end of its drive.
     pub(super) arrives_with: Option<f64>,
     pub(super) is_unsafe: bool,
+    pub(super) panics_at_work: bool,
     pub(super) brakes_for: Duration,
     pub(super) target: Rc<Cell<Option<f64>>>,
     pub(super) charges_to: Option<f64>,
@@ -125,6 +126,10 @@ impl Cart {
 }
 
 impl Body for Cart {
+    fn stops_by_itself(&self) -> bool {
+        true
+    }
+
     fn read_state(&self) -> BodyState {
         let mut state = BodyState::of(self);
         state.pose = state
@@ -159,6 +164,7 @@ impl Body for Cart {
     }
 
     fn work(&mut self, task: &Task, stop: usize) {
+        assert!(!self.panics_at_work, "no such tool");
         self.worked_at.push(self.x);
         self.work = task.stops()[stop].service;
     }

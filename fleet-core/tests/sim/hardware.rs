@@ -19,6 +19,10 @@ struct Arm {
 }
 
 impl Body for Arm {
+    fn stops_by_itself(&self) -> bool {
+        true
+    }
+
     fn drive(&mut self, _: Place) {}
 
     fn work(&mut self, task: &Task, _: usize) {

@@ -91,12 +91,14 @@ fn records() -> impl Strategy<Value = Between> {
 fn memory() -> impl Strategy<Value = Between> {
     let told = (vec((record(), epoch()), 0..3), vec((task_id(), state()), 0..3));
     let flags = (any::<bool>(), any::<bool>());
-    (any::<u32>(), option::of(task_id()), told, flags).prop_map(
-        |(boot, after, (records, ended), (more, ready))| Between::Memory {
+    let progress = vec((task_id(), any::<u32>()), 0..3);
+    (any::<u32>(), option::of(task_id()), told, progress, flags).prop_map(
+        |(boot, after, (records, ended), progress, (more, ready))| Between::Memory {
             boot,
             after,
             records,
             ended,
+            progress,
             more,
             ready,
         },
@@ -152,6 +154,7 @@ pub(crate) fn entry() -> impl Strategy<Value = Entry> {
         }),
         (task_id(), state()).prop_map(|(task, state)| Entry::Buried { task, state }),
         task_id().prop_map(Entry::Forgotten),
+        (task_id(), any::<u32>()).prop_map(|(task, stops)| Entry::Progress { task, stops }),
         (robot(), drain(), any::<u64>()).prop_map(|(robot, drain, number)| Entry::Drain {
             robot,
             drain,

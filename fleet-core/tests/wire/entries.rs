@@ -10,6 +10,8 @@ use crate::wire::golden::{EPOCH, TASK, bytes, halt, hex, order, record, states};
 
 /// The version of the encoding.
 const VERSION: u8 = 1;
+/// The version of a commitment whose robot began at a later stop.
+const WITH_FIRST_STOP: u8 = 2;
 
 fn entries() -> Vec<Entry> {
     let (task, epoch) = (TASK, EPOCH);
@@ -56,7 +58,7 @@ fn every_entry_has_the_bytes_that_it_always_had() {
 
 #[test]
 fn an_entry_of_another_version_is_named() {
-    for version in (0..=u8::MAX).filter(|version| *version != VERSION) {
+    for version in (0..=u8::MAX).filter(|version| ![VERSION, WITH_FIRST_STOP].contains(version)) {
         let mut bytes = bytes(GOLDEN[0]);
         bytes[0] = version;
         assert_eq!(Entry::decode(&bytes), Err(EntryError::Version(version)));

@@ -101,8 +101,9 @@ fn standing() -> impl Strategy<Value = Standing> {
 }
 
 fn lot() -> impl Strategy<Value = Lot> {
-    (any::<u32>(), task(), standing()).prop_map(|(number, task, standing)| Lot {
+    (any::<(u32, u32)>(), task(), standing()).prop_map(|((number, first_stop), task, standing)| Lot {
         number,
+        first_stop,
         task,
         standing,
     })
@@ -290,19 +291,23 @@ fn heard() -> impl Strategy<Value = Heard> {
         (any::<u64>(), drain()),
     );
     let word = prop::sample::select(vec![Fellows::Missing, Fellows::Coming, Fellows::There]);
-    let rest = (any::<(bool, bool)>(), vec((task_id(), word), 0..3));
+    let progress = vec((task_id(), any::<u32>()), 0..3);
+    let rest = (any::<(bool, bool)>(), vec((task_id(), word), 0..3), progress);
     (any::<u32>(), any::<u32>(), told, any::<u32>(), rest).prop_map(
-        |(boot, ask, (refused, noted, orders, drain), open_from, ((known, leads), fellows))| Heard {
-            boot,
-            ask,
-            refused,
-            noted,
-            orders,
-            drain,
-            open_from,
-            known,
-            leads,
-            fellows,
+        |(boot, ask, (refused, noted, orders, drain), open_from, ((known, leads), fellows, progress))| {
+            Heard {
+                boot,
+                ask,
+                refused,
+                noted,
+                orders,
+                drain,
+                open_from,
+                known,
+                leads,
+                fellows,
+                progress,
+            }
         },
     )
 }

@@ -72,9 +72,9 @@ fn bundle_news() -> impl Strategy<Value = BundleNews> {
 
 fn posting() -> impl Strategy<Value = Posting> {
     let content = option::of((task().prop_map(Arc::new), utc()));
-    let flags = (any::<bool>(), any::<bool>());
+    let flags = any::<(bool, bool, u32)>();
     (task_id(), content, (state(), order()), flags, epoch()).prop_map(
-        |(task, content, (state, order), (ready, begun), lapsed)| Posting {
+        |(task, content, (state, order), (ready, begun, first_stop), lapsed)| Posting {
             task,
             content,
             state,
@@ -82,6 +82,7 @@ fn posting() -> impl Strategy<Value = Posting> {
             ready,
             lapsed,
             begun,
+            first_stop,
         },
     )
 }

@@ -251,7 +251,7 @@ where
             (self.on_step)(self.driver.transport(), began.elapsed());
             self.dispatch_events(mailbox);
             worker = mailbox.take_worker().or(worker);
-            if let Some(worker) = &worker {
+            if let Some(worker) = &mut worker {
                 worker.exchange(&mut self.driver.turn((self.clock)(), &mut self.travel));
             }
             mailbox.set_journal_fails(self.driver.journal_failure().is_some());

@@ -33,6 +33,8 @@ pub enum ErrorKind {
     Refused,
     /// No answer came in time. The request may have acted, so ask again with the same task.
     Late,
+    /// The work on a task has failed, and the task waits until a person reopens or cancels it.
+    NeedsPerson,
     /// The robot's node has stopped.
     Stopped,
     /// Anything else.

@@ -20,7 +20,6 @@ use super::fleet::{Board, Reporter};
 use super::given_names::GivenNames;
 use super::handshake::wrong_certificate;
 use super::links::Neighbours;
-use super::log::WATCHDOG_ASSUMED;
 use super::map::{self, Follower, OnMap, Planner, RobotMap};
 use super::member::{Member, Network};
 use super::node::{self, Disk};
@@ -268,9 +267,6 @@ impl Joiner {
         let on_event = move |event: Event, turn: &mut Turn<'_>| {
             given_names.follow(&event, turn.node);
             names::note_event(&event, turn.node);
-            if event == Event::WatchdogAssumed {
-                warn!("{WATCHDOG_ASSUMED}");
-            }
             on_event(&event, turn);
 
             if matches!(&event, Event::Joined { heard, .. } if heard.is_empty()) && link.tls.is_some() {

@@ -9,9 +9,6 @@ use tracing::{error, info, warn};
 
 use super::{map, robot_name, traffic};
 
-pub(super) const WATCHDOG_ASSUMED: &str = "the body counts as having a watchdog only by default: implement \
-    `stops_by_itself`, and return `true` only if it stops when this program dies";
-
 /// Logs what people must know to get a robot into its fleet, and to keep it there.
 pub(super) fn event(name: &str, event: &Event) {
     match event {

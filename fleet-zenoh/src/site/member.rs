@@ -208,9 +208,8 @@ impl<B: Body> Member<B> {
             None if is_clear => return Ok(()),
             None => {
                 let what = "has stopped before a majority of the witnesses confirmed that it has no tasks left. \
-                            Its tasks go to other robots when its leases run out, so a task that it has just finished may be done again. \
-                            But an exclusive task that it has started to work on waits for the robot or for a person, \
-                            if the body does not stop by itself or the task has on_loss = ask";
+                            Its tasks go to other robots when its leases run out, \
+                            unless they must wait for this robot or for a person";
                 Error::new(ErrorKind::Late, format_args!("{} {what}", self.name))
             }
         })

@@ -32,6 +32,10 @@ impl Cart {
 }
 
 impl Body for Cart {
+    fn stops_by_itself(&self) -> bool {
+        true
+    }
+
     fn pose(&self) -> Pose {
         Place::at(self.x, 0.0).into()
     }

@@ -252,6 +252,7 @@ fn of_kind(id: &str, group: &Group<'_>, fleet: &Fleet) -> Vec<IncidentStep> {
             let clear = protect(Visit::Floor(id), vec![say("Clear the path.")], fleet);
             [vec![look_at_task(first, text)], clear].concat()
         }
+        "starving" => vec![say("Bring more robots, or submit fewer tasks as critical.")],
         "overdue" => vec![look_at_task(
             first,
             "See why the work is late. A higher priority may help.",

@@ -4,9 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use fleet_core::health::Level;
-use fleet_core::ledger::{Commitment, TaskRecord};
+use fleet_core::ledger::{Commitment, Phase, TaskRecord};
 use fleet_core::movement::Holder;
-use fleet_core::{Ability, Blockage, Condition, NodeId, Occupant, OnLoss, RobotId, TaskId, Waiting};
+use fleet_core::{
+    Ability, Blockage, Condition, Load, NodeId, Occupant, OnLoss, Priority, RobotId, TaskId, Waiting,
+};
 
 use super::View;
 use super::robots::owner;
@@ -106,7 +108,7 @@ impl View<'_> {
     /// The loads and tasks that their robots have left.
     fn of_begun_work(&self) -> [Trouble; 2] {
         let mut loaded = BTreeMap::<RobotId, Subject>::new();
-        for load in self.node.stranded_loads() {
+        for load in self.left_loads() {
             loaded.entry(load.robot()).or_insert_with(|| Subject {
                 detail: Some(self.load_text(&load)),
                 ..self.robot_subject(load.robot())
@@ -125,7 +127,7 @@ impl View<'_> {
         ]
     }
 
-    fn of_tasks(&self, active: &[&TaskRecord], conditions: &[(RobotId, Condition)]) -> [Trouble; 3] {
+    fn of_tasks(&self, active: &[&TaskRecord], conditions: &[(RobotId, Condition)]) -> [Trouble; 4] {
         let is_cut_off =
             |record: &TaskRecord| !record.state.phase.is_owned() && self.node.is_cut_off(record.task.id());
         let conditions = BTreeMap::from_iter(conditions.iter().map(|(robot, condition)| (*robot, condition)));
@@ -156,7 +158,17 @@ impl View<'_> {
         let those =
             |is: &dyn Fn(&TaskRecord) -> bool| active.iter().copied().filter(|record| is(record)).collect();
         let is_late = |record: &TaskRecord| record.task.due().is_some_and(|due| due < self.utc);
+        let is_overloaded = self.node.is_overloaded(self.now);
+        let starves = |record: &TaskRecord| {
+            let has_begun = matches!(record.state.phase, Phase::Running(_));
+            is_overloaded && !has_begun && record.task.priority() < Priority::Critical
+        };
         [
+            trouble(
+                "starving",
+                "Tasks that critical tasks keep from starting",
+                those(&starves),
+            ),
             trouble("impossible", "No robot has what these tasks need", impossible),
             trouble(
                 "unreachable",
@@ -209,6 +221,22 @@ impl View<'_> {
         })
     }
 
+    /// The stranded loads, and those of silent robots that are not lost yet. An incident must name those from its first moment.
+    fn left_loads(&self) -> Vec<Commitment> {
+        let (mut loads, config) = (self.node.stranded_loads(), self.node.config());
+        let silent = self
+            .node
+            .members()
+            .filter(|member| !member.is_responsive(self.now, config));
+        let silent = BTreeSet::from_iter(silent.map(|member| member.robot().id()));
+        for one in self.node.commitments() {
+            if silent.contains(&one.robot()) && one.load() != Load::ZERO && !loads.contains(&one) {
+                loads.push(one);
+            }
+        }
+        loads
+    }
+
     fn load_text(&self, load: &Commitment) -> String {
         let carries = if load.is_certain() { "carries" } else { "may carry" };
         let task = load.task().map(|task| self.names.task(task));
@@ -235,7 +263,7 @@ impl View<'_> {
             ended: !load.task().is_some_and(goes_on),
             at: position(load.place()),
         };
-        self.node.stranded_loads().iter().map(row).collect()
+        self.left_loads().iter().map(row).collect()
     }
 
     /// Open tasks that need abilities or room for a load which no living robot has.

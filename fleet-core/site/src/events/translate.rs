@@ -156,7 +156,10 @@ fn by_reason(declined: &[(RobotId, Decline)], names: &dyn Names) -> Vec<(Decline
 pub(super) fn details(task: &Task, submitted: UtcTime, map: &Map, names: &dyn Names) -> LogEvent {
     LogEvent::Task(Box::new(TaskDetails {
         task: names.task(task.id()),
-        name: task.name().map(str::to_owned),
+        name: task
+            .name()
+            .filter(|name| task.id().name() != Some(name))
+            .map(str::to_owned),
         submitted: submitted.as_secs_f64(),
         priority: task.priority(),
         needs: task.needs().clone(),

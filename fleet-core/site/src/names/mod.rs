@@ -97,13 +97,8 @@ fn read(text: &str) -> Option<u128> {
 
 /// The name that an id contains, or its UUID. This is the id as JSON and the names of files have it.
 pub fn name(id: u128) -> String {
-    let bytes = id.to_be_bytes();
-    let length = bytes.iter().take_while(|byte| is_fit(**byte)).count();
-    let is_name = length > 0 && bytes[length..].iter().all(|byte| *byte == 0) && length <= SHORT;
-    match is_name {
-        true => bytes[..length].iter().map(|byte| char::from(*byte)).collect(),
-        false => TaskId::from_u128(id).to_string(),
-    }
+    let id = TaskId::from_u128(id);
+    id.name().map_or_else(|| id.to_string(), str::to_owned)
 }
 
 /// Returns the task's name, or its UUID if the id contains no name.
@@ -121,8 +116,8 @@ pub fn node(node: NodeId) -> String {
     name(node.uuid().as_u128())
 }
 
-/// Gives `task` the name `text`, if its id is reckoned from that name and so cannot show it. Other tasks stay without a
-/// name: they cost nothing in frames, and earlier builds can open their journals.
+/// Gives `task` the name `text`, if its id is reckoned from that name and so cannot show it. Any other task has its name
+/// in its id, where it costs nothing in frames.
 ///
 /// # Errors
 /// If the name is too long for a task.

@@ -46,7 +46,7 @@ macro_rules! words {
 words! {
     Priority = fleet_core::Priority: Low, Normal, High, Critical;
     Assurance = fleet_core::Assurance: Exclusive, BestEffort;
-    OnLoss = fleet_core::OnLoss: Retry, Ask;
+    OnLoss = fleet_core::OnLoss: Resume, Independent, Retry, Ask;
     Alone = fleet_core::Alone: Hold, Retreat;
     DrainMode = fleet_core::Drain: Finish, Reassign, Cancel;
     Strategy = fleet_core::Strategy: Centralized, Distributed, Hybrid;

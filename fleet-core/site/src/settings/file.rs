@@ -79,7 +79,7 @@ pub struct SettingsFile {
     pub map: Option<PathBuf>,
     placement: Option<IgnoredAny>,
     /// The `on_loss` of exclusive tasks that have a *load* (see `docs/src/live.md#recover-a-stranded-load`) and name no
-    /// `on_loss` themselves. The default is `retry`.
+    /// `on_loss` themselves. With `retry`, this holds for all tasks. The default is `resume`.
     pub on_loss_with_load: Option<fleet_core::OnLoss>,
     /// Where robots charge, as `[[x, y], ...]`. A site without chargers uses *those of the map* (see
     /// `docs/src/maps.md#parking-places-and-chargers`). The default is `[]`.

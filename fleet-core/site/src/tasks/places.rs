@@ -147,10 +147,10 @@ impl Written {
     /// The task as JSON, with its places as they were written.
     pub fn json(&self, task: &Task) -> Value {
         let mut value = super::json(task);
-        let is_left_to_site = task.has_load() && !self.with_on_loss.contains(&task.id());
+        let is_left_to_site = !self.with_on_loss.contains(&task.id());
         if let Some(fields) = value
             .as_object_mut()
-            .filter(|_| is_left_to_site && task.on_loss() == fleet_core::OnLoss::Retry)
+            .filter(|_| is_left_to_site && task.on_loss() == fleet_core::OnLoss::default())
         {
             fields.remove("on_loss");
         }

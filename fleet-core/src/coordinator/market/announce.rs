@@ -116,6 +116,7 @@ impl Market {
             number,
             task: (**item).clone(),
             standing,
+            first_stop: facts.first_stop(task),
         };
         Some((lot, invited))
     }
@@ -132,6 +133,7 @@ impl Market {
                     number,
                     task: (*record.task).clone(),
                     standing: sale.standing,
+                    first_stop: facts.first_stop(sale.task),
                 });
             }
         }

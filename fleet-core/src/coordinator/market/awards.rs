@@ -116,6 +116,7 @@ impl Market {
                 number: offer.lot,
                 task: (*record.task).clone(),
                 standing: bidding.standing,
+                first_stop: facts.first_stop(record.task.id()),
             },
             epoch: sale.highest_epoch,
             boot: member.boot(),

@@ -12,6 +12,7 @@ use crate::coordinator::facts::Facts;
 use crate::coordinator::market::{Listing, Market};
 use crate::ids::{RobotId, TaskId};
 use crate::ledger::TaskRecord;
+use crate::panics::catch;
 use crate::sorted::{Sort, SortedMap, SortedSet};
 use crate::time::Time;
 
@@ -35,7 +36,7 @@ impl Proposals {
     /// A robot has refused an award.
     pub(crate) fn see_decline(&mut self, task: TaskId, robot: RobotId, why: Decline, cx: &Context<'_>) {
         if let Some(allocator) = cx.allocator {
-            allocator.rejected(cx.now.utc, task, robot, Rejection::Declined(why.clone()));
+            let _ = catch(|| allocator.rejected(cx.now.utc, task, robot, Rejection::Declined(why.clone())));
             let until = cx.now.time + cx.config.reoffer;
             self.refused.entry(task).or_default().insert(robot, (why, until));
         }
@@ -92,7 +93,14 @@ impl Proposals {
         }
         let open = view.open.iter().map(|open| (open.task.id(), open));
         let (open, mut given): (SortedMap<_, _>, _) = (open.collect(), SortedSet::new());
-        for (task, robot) in allocator.propose(&view, cx.travel.map()) {
+        let Ok(proposals) = catch(|| allocator.propose(&view, cx.travel.map())) else {
+            // Nobody knows which task the allocator has panicked at, so the robots bid for all of them.
+            dispatch
+                .lots
+                .extend(view.open.iter().map(|open| listing(open, None)));
+            return dispatch;
+        };
+        for (task, robot) in proposals {
             let awarded = match open.get(&task) {
                 None => Err(Rejection::NotOpen),
                 Some(_) if given.contains(&task) => Err(Rejection::Twice),
@@ -103,7 +111,7 @@ impl Proposals {
                     given.insert(task);
                     dispatch.awards.push(listing);
                 }
-                Err(why) => allocator.rejected(view.now, task, robot, why),
+                Err(why) => drop(catch(|| allocator.rejected(view.now, task, robot, why))),
             }
         }
         dispatch

@@ -1,5 +1,5 @@
 //! Draws up each robot's [`Briefing`], while the floor holds robots up or keeps them from tasks, or tasks are more urgent than
-//! robots would work out: because others wait for them, or because the plan counts them as peers of older ones.
+//! robots would work out: because others wait for them, because they have been passed over, or because the plan counts them as peers of older ones.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -113,10 +113,12 @@ impl Briefings {
         let before = core::mem::take(&mut self.told);
         let most = Briefing::MOST.min(cx.config.limits.frame / BYTES);
         let inherited = |task: &TaskId| {
-            let source = facts.record(facts.inheritance.source_of(*task)?)?;
+            let is_raised =
+                facts.inheritance.source_of(*task).is_some() || facts.shares.ahead_of(*task).is_some();
+            let record = facts.record(*task).filter(|_| is_raised)?;
             let inherited = Inherited {
-                standing: horizon.standing(facts.record(*task)?, facts, cx),
-                priority: source.task.priority(),
+                standing: horizon.standing(record, facts, cx),
+                priority: facts.counted_as(record).task.priority(),
             };
             Some((*task, inherited))
         };
@@ -126,7 +128,8 @@ impl Briefings {
             Some((*task, Inherited { standing, priority }))
         };
         // A coordinator that sells a task sends the standing with it.
-        let ready = facts.inheritance.ready();
+        let ready = facts.inheritance.ready().iter().chain(facts.shares.tasks());
+        let ready: Vec<TaskId> = ready.copied().collect();
         let open = ready
             .iter()
             .filter(|task| !facts.sells() && facts.is_free(**task));

@@ -1,6 +1,8 @@
 //! What a coordinator does while people [change](crate::ledger::change) a task, and after that.
 
-use crate::context::Context;
+use core::time::Duration;
+
+use crate::context::{CALENDARS_AGREE, Context};
 use crate::coordinator::Coordinator;
 use crate::coordinator::facts::Facts;
 use crate::coordinator::timers::Timer;
@@ -10,6 +12,7 @@ use crate::ledger::change::Vote;
 use crate::ledger::{Phase, TaskRecord};
 use crate::message::Claim;
 use crate::output::Reopened;
+use crate::task::{Assurance, Task};
 
 impl Coordinator {
     /// Why a task cannot be changed, as far as this witness knows.
@@ -47,6 +50,17 @@ impl Coordinator {
                 row.why = row.why.take().or(row.owner().map(|_| Reopened::Replanned));
                 self.withdraw(task, cx);
             }
+        }
+        // A robot's calendar may be a little ahead. And a robot begins a best-effort task even without a lease.
+        let latest = cx.now.utc + Duration::from_micros(CALENDARS_AGREE);
+        let is_untouched =
+            |task: &Task| task.is_for_later(latest) && task.assurance() == Assurance::Exclusive;
+        if self
+            .facts
+            .record(task)
+            .is_some_and(|record| is_untouched(&record.task))
+        {
+            self.facts.witness.write_off_takers(task, cx.now.time);
         }
         let witness = &mut self.facts.witness;
         let vote = witness.promise_change(from, (task, epoch), returned, cx.now.time);

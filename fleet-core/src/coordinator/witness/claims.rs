@@ -64,6 +64,7 @@ impl Coordinator {
                     known: false,
                     leads: facts.leading,
                     fellows: Vec::new(),
+                    progress: Vec::new(),
                 };
                 cx.out.send(from.node(), Class::State, Message::Heard(unknown));
             }
@@ -76,11 +77,16 @@ impl Coordinator {
         self.see_adrift(from, beat.adrift, cx);
         self.arrived(from, arrival, cx);
         self.learn_orders(from, beat, cx);
+        self.see_pause(from, beat, cx);
         self.horizon.see_robot(from, &self.facts, cx);
         self.facts.send_halt(from, cx);
         let mut refused = Vec::new();
         let mut noted = Vec::new();
         for (task, epoch, news) in &beat.news {
+            if let News::Progress(stops) = news {
+                self.facts.witness.note_progress(*task, *stops);
+                continue;
+            }
             match self.news(from, *task, *epoch, news, cx) {
                 // The robot would count this witness towards a majority of another set.
                 _ if beat.edition != cx.config.edition => {}
@@ -115,6 +121,11 @@ impl Coordinator {
                 .find(needs_commitment)
                 .map(|claim| (claim.task, Epoch::ZERO)),
         );
+        let progress = |claim: &Claim| {
+            let is_new = !claim.leased || claim.stops_done.is_none();
+            let known = facts.witness.ledger().get(claim.task).filter(|_| is_new)?;
+            Some((claim.task, known.progress?))
+        };
         let heard = Heard {
             boot: beat.boot,
             ask: beat.ask,
@@ -126,6 +137,7 @@ impl Coordinator {
             known: true,
             leads: facts.leading,
             fellows: facts.fellows(from, &beat.claims, cx.now.time),
+            progress: beat.claims.iter().filter_map(progress).collect(),
         };
         facts.see_drained(from, beat, cx);
         // The answer renews leases. Without it, a robot that does not obey its halt stops all the same.

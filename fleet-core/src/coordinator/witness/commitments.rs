@@ -9,6 +9,7 @@ use crate::coordinator::timers::Timer;
 use crate::ids::{NodeId, RobotId, TaskId};
 use crate::ledger::commitment::{CommitmentMessage, KIND};
 use crate::ledger::{Commitment, Commitments, Entry, Phase};
+use crate::load::Load;
 use crate::membership::Member;
 use crate::message::News;
 use crate::output::Event;
@@ -101,7 +102,8 @@ impl Coordinator {
         let was_barred = commitment.task().is_some_and(|task| facts.is_committed(task));
         let state = |one: &Commitment| (one.stops_done(), one.report.load, one.is_cleared);
         let known = facts.commitments.get(commitment.key);
-        let (before, work) = known.map_or_else(Default::default, |one| (state(one), one.report.work));
+        let unbegun = (commitment.first_stop, Load::ZERO, false);
+        let (before, work) = known.map_or((unbegun, None), |one| (state(one), one.report.work));
         let uptime = facts.witness.uptime(cx.now.time);
         let Some(joined) = facts.commitments.join(commitment, cx.now.time, uptime) else {
             return;
@@ -117,12 +119,17 @@ impl Coordinator {
         self.timers
             .repeat(cx.now.time + cx.config.heartbeat, Timer::Commitments);
         let Some(task) = joined.task() else { return };
+        let remember = cx.config.remember;
+        if let Some(stops) = facts
+            .record(task)
+            .and_then(|record| joined.progress_of(record, remember))
+        {
+            facts.witness.note_progress(task, stops);
+        }
         facts.restore_owner(&joined, cx);
-        // A robot that was off for days may tell of a forgotten task whose id is in use again.
-        let latest = joined.key.2 + cx.config.remember / 2;
         let is_live = facts
             .record(task)
-            .is_some_and(|record| !record.state.phase.is_terminal() && record.submitted <= latest);
+            .is_some_and(|record| !record.state.phase.is_terminal() && joined.is_of(record, remember));
         if joined.is_done() && is_live {
             // A robot that restarts forgets the news that it has not delivered.
             self.news(joined.robot(), task, joined.report.epoch, &News::Done, cx);
@@ -290,8 +297,10 @@ impl Facts {
     /// The record may not say who has the task: the witness has restarted, or missed the robot's heartbeats.
     fn restore_owner(&mut self, commitment: &Commitment, cx: &Context<'_>) {
         let is_exclusive = |task: &TaskId| {
-            self.record(*task)
-                .is_some_and(|record| record.task.assurance() == Assurance::Exclusive)
+            self.record(*task).is_some_and(|record| {
+                record.task.assurance() == Assurance::Exclusive
+                    && commitment.is_of(record, cx.config.remember)
+            })
         };
         if let Some(task) = commitment.task().filter(is_exclusive)
             && commitment.is_awaited()

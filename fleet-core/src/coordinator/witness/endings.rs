@@ -46,7 +46,8 @@ impl Coordinator {
         }
     }
 
-    /// Sees whether a task has missed its deadline. Work that has begun may go on.
+    /// Sees whether a task has missed its deadline. Work that has begun may go on. A failure cannot be undone, so none
+    /// follows from a calendar that may be wrong.
     pub(in crate::coordinator) fn see_deadline(&mut self, task: TaskId, cx: &Context<'_>) {
         let Some(record) = self.facts.unended(task) else {
             return;
@@ -57,7 +58,10 @@ impl Coordinator {
         if cx.now.utc < deadline {
             self.timers
                 .set(cx.now.time + deadline.since(cx.now.utc), Timer::Deadline(task));
-        } else if !matches!(record.state.phase, Phase::Running(_)) && self.facts.leading {
+        } else if !matches!(record.state.phase, Phase::Running(_))
+            && self.facts.leading
+            && !cx.now.is_disputed
+        {
             self.fail(task, "its deadline passed".to_string());
         }
     }

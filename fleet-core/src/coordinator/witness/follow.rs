@@ -130,13 +130,13 @@ impl Coordinator {
                 self.facts.tasks.unfollow(task);
                 cx.out.event(Event::Displaced(task));
             }
-            self.facts.know(task);
+            self.facts.know(task, cx.config.remember);
             self.see_chain(task, cx);
             if !self.facts.floor.is_plain() {
                 self.briefings.send_soon(cx);
             }
-            if let Some(record) = self.facts.record(task) {
-                self.horizon.see_arrival(record, cx);
+            if self.facts.record(task).is_some() {
+                self.horizon.see_arrival(cx);
             }
             self.see_deadline(task, cx);
             self.see_predecessors(task);
@@ -192,6 +192,7 @@ impl Coordinator {
             return;
         };
         let (former, has_begun) = (row.owner(), matches!(state.phase, Phase::Running(_)));
+        let begins = has_begun && (former != Some(owner) || row.progress.is_none());
         if let Phase::Running(stops) = state.phase {
             if former != Some(owner) || row.progress.is_none_or(|(known, _)| known != stops) {
                 row.progress = Some((stops, cx.now.time));
@@ -209,6 +210,9 @@ impl Coordinator {
         self.horizon.see_owner(task, robot, has_begun, facts, cx);
         if has_begun {
             self.rally(task, cx);
+        }
+        if begins {
+            self.see_begun(task, robot, cx);
         }
         self.look_again(task, cx);
         emit_state(task, state, None, cx);
@@ -261,6 +265,7 @@ impl Coordinator {
         self.see_chain(task, cx);
         let facts = &mut self.facts;
         facts.floor.forget(task);
+        facts.shares.forget(task);
         if facts.leading
             && let Some(row) = facts.tasks.get(task)
         {

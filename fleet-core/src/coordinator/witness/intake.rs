@@ -7,7 +7,7 @@ use crate::context::Context;
 use crate::coordinator::Coordinator;
 use crate::coordinator::facts::Facts;
 use crate::ids::TaskId;
-use crate::ledger::Phase;
+use crate::ledger::{Commitment, Phase};
 use crate::output::{Event, Reopened};
 use crate::stop_result::StopResult;
 use crate::task::Task;
@@ -76,6 +76,9 @@ pub enum SubmitError {
     /// The task is [interruptible](Task::interruptible), and this node could not read it.
     #[error("interruptible: needs a later build on node {0}: upgrade it, or leave the field out")]
     NoInterruptions(crate::ids::NodeId),
+    /// This robot may carry a load of the task that was to be reopened. Another robot would find nothing to pick up.
+    #[error("robot {0} may still carry its load: take the load off, and clear it first")]
+    Loaded(crate::ids::RobotId),
 }
 
 impl Coordinator {
@@ -91,6 +94,11 @@ impl Coordinator {
         if let Some(need) = task.lost_action() {
             return Err(SubmitError::Action(need.clone()));
         }
+        let is_stored = |former: &Task| match facts.record(id) {
+            Some(record) => record.task.matches(former),
+            None => facts.witness.ledger().has_ended_as(former) == Some(true),
+        };
+        let task = task.with_former_default().filter(is_stored).unwrap_or(task);
         if let Some(record) = facts.record(id) {
             if !record.task.matches(&task) {
                 return Err(SubmitError::OtherContent(id));
@@ -168,6 +176,10 @@ impl Coordinator {
         let record = facts.record(task).ok_or(SubmitError::Unknown(task))?;
         if !facts.leading || record.state.phase.is_terminal() {
             return Ok(false);
+        }
+        let is_loaded = |one: &&Commitment| one.bars() && one.has_load();
+        if let Some(loaded) = facts.commitments.of_task(task).find(is_loaded) {
+            return Err(SubmitError::Loaded(loaded.robot()));
         }
         let is_owned = record.state.phase.is_owned();
         let was_committed = self.release_commitments(task, cx);

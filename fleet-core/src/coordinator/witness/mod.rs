@@ -6,7 +6,7 @@
 //!
 //! | files | what they do |
 //! |---|---|
-//! | `tasks`, `team`, `services`, `condition`, `reach`, `floor`, `chargers`, `inheritance`, `prices` | what is known of tasks, teams and robots |
+//! | `tasks`, `team`, `services`, `condition`, `reach`, `floor`, `chargers`, `inheritance`, `shares`, `prices` | what is known of tasks, teams and robots |
 //! | `intake`, `changes`, `orders`, `claims`, `commitments`, `recall`, `surveys` | the inputs: what people, robots, other witnesses and traffic control say |
 //! | `follow`, `losses`, `endings` | what follows from changes of the ledger, and from the market's news |
 //! | `post`, `shortlists`, `audience`, `briefings` | what robots are told of tasks and of the floor |
@@ -40,6 +40,7 @@ pub(crate) mod reach;
 pub(super) mod recall;
 mod reconsider;
 pub(super) mod services;
+pub(super) mod shares;
 pub(super) mod shortlists;
 mod surveys;
 pub(super) mod tasks;

@@ -86,6 +86,10 @@ impl Facts {
                 },
             },
             begun,
+            first_stop: match record.state.phase {
+                Phase::Open => self.first_stop(task),
+                _ => 0,
+            },
         })
     }
 }

@@ -9,8 +9,8 @@ use crate::coordinator::facts::Facts;
 use crate::ids::{NodeId, RobotId, TaskId};
 use crate::ledger::Phase;
 use crate::membership::Member;
-use crate::message::Claim;
 use crate::message::progress::ProgressMessage;
+use crate::message::{Claim, Heartbeat};
 use crate::overrun::Overrun;
 use crate::task::Priority;
 
@@ -42,6 +42,24 @@ impl Coordinator {
             self.horizon.stir(robot, &self.facts, cx);
         }
         self.catch_up(cx);
+    }
+
+    /// Notes whether `robot` stands still with a paused task.
+    pub(super) fn see_pause(&mut self, robot: RobotId, beat: &Heartbeat, cx: &mut Context<'_>) {
+        let has_begun = |task| {
+            beat.claims
+                .iter()
+                .any(|claim| claim.task == task && claim.stops_done.is_some())
+        };
+        let is_paused = beat
+            .orders
+            .iter()
+            .any(|(task, order)| order.paused && has_begun(*task));
+        if let Some(member) = self.facts.members.get_mut(robot)
+            && core::mem::replace(&mut member.is_paused, is_paused) != is_paused
+        {
+            self.reconsider(robot, cx);
+        }
     }
 
     /// Follows a heartbeat of `robot` with these `claims`.

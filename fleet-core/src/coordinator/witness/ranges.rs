@@ -88,7 +88,7 @@ impl Facts {
         let record = self.record(task)?;
         let job = Job::new(
             0,
-            &record.task,
+            &self.rest_of(record),
             &cx.standing(&record.task, record.submitted),
             cx.travel.map(),
         )?;

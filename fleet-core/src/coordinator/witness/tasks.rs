@@ -110,7 +110,7 @@ impl Row {
 
     /// Nobody owns it any more. Returns who did, and why that has ended.
     pub(super) fn disown(&mut self) -> (Option<RobotId>, Option<Reopened>) {
-        (self.is_lapsed, self.apart) = (false, None);
+        (self.is_lapsed, self.apart, self.progress) = (false, None, None);
         (self.owner.take().map(|(robot, _)| robot), self.why.take())
     }
 }

@@ -97,12 +97,16 @@ impl Coordinator {
         if !self.facts.is_there(robot) {
             return Some(Waiting::RobotGone { robot, ask: true });
         }
-        let why = match commitment.report.left.as_ref()? {
-            News::Failed(reason) => reason.clone(),
-            News::Forfeited(why) => why.to_string(),
+        let (why, has_failed) = match commitment.report.left.as_ref()? {
+            News::Failed(reason) => (reason.clone(), true),
+            News::Forfeited(why) => (why.to_string(), false),
             _ => return None,
         };
-        Some(Waiting::Committed { robot, why })
+        Some(Waiting::Committed {
+            robot,
+            why,
+            has_failed,
+        })
     }
 
     /// What must come before it, for any robot.
@@ -252,6 +256,7 @@ impl Coordinator {
             match self.facts.condition(member, queue, now, config) {
                 Condition::Empty => Some(Unfit::Empty),
                 _ if self.facts.floor.is_stuck(robot) => Some(Unfit::Stuck),
+                _ if member.is_paused && task.robot().is_none() => Some(Unfit::Paused),
                 _ if self.facts.is_overdue_for(member, task) => Some(Unfit::Overdue),
                 _ if self.facts.floor.objection(robot, task).is_some() => {
                     Some(Unfit::Declined(Decline::Unreachable))

@@ -110,7 +110,11 @@ impl Task {
     /// Returns whether this task of a fleet is `submitted`, or what people have [changed](TaskChange) that into. The
     /// fleet does not keep the former values, so of a changed task only the other fields are compared.
     pub fn stems_from(&self, submitted: &Task) -> bool {
-        self.has_spec_of(submitted) && self.1 == submitted.1
+        let is_same = |submitted: &Task| self.has_spec_of(submitted) && self.1 == submitted.1;
+        is_same(submitted)
+            || submitted
+                .with_former_default()
+                .is_some_and(|former| is_same(&former))
     }
 
     /// The epoch under which people have changed the task last. Of two copies, that with the higher revision holds.

@@ -2,6 +2,7 @@
 
 mod change;
 mod encoding;
+mod progress;
 
 use alloc::boxed::Box;
 use alloc::format;
@@ -86,12 +87,21 @@ pub enum Assurance {
 #[serde(rename_all = "lowercase")]
 pub enum OnLoss {
     /// Another robot gets the task, and starts at the first stop. A load stays on the former robot, and is
-    /// [named](crate::Node::stranded_loads). This is the default.
-    #[default]
+    /// [named](crate::Node::stranded_loads).
     Retry,
     /// The task waits until its robot goes on with it, or until a person [reopens](crate::Turn::reopen) it for another
-    /// robot.
+    /// robot, which starts at the first stop.
     Ask,
+    /// The task goes on at its first unfinished stop, with the same robot or another. This is the default.
+    ///
+    /// An exclusive task waits for its robot or for a person if a load is on board, or if nobody knows whether a pick, a
+    /// drop or an action has happened. An action may have picked something up, so a task that states no load also waits
+    /// once an action is finished. Where an exclusive task would wait, a best-effort task goes back to an earlier stop.
+    #[default]
+    Resume,
+    /// Like [`Resume`](Self::Resume), for a task whose actions leave nothing on the robot, such as a round of inspections.
+    /// Another robot may go on after a finished action.
+    Independent,
 }
 
 /// What a robot does after it lost a task because it was cut off for too long.
@@ -411,9 +421,10 @@ impl Task {
 
 /// Name and actions.
 impl Task {
-    /// Returns the name that people gave to the task, if it was [`named`](Self::named).
+    /// Returns the name that people gave to the task: it was [`named`](Self::named), or its id [contains](TaskId::name) a name.
     pub fn name(&self) -> Option<&str> {
-        self.1.as_ref()?.name.as_deref()
+        let given = self.1.as_ref().and_then(|details| details.name.as_deref());
+        given.or_else(|| self.0.id.name())
     }
 
     /// Returns the same task with this name. The name is only for people: the id tells tasks apart.
@@ -485,11 +496,6 @@ impl Task {
         let (spec, mut details) = self.into_parts();
         details.interruptible = stops;
         Task::detailed(spec, details)
-    }
-
-    /// Whether a robot may interrupt the task on its way to this stop, and during the work there.
-    pub(crate) fn may_be_interrupted_at(&self, stop: usize) -> bool {
-        stop < self.interruptible_stops() && self.stops()[..=stop].iter().all(|stop| stop.load == Load::ZERO)
     }
 
     /// Returns the task that `spec` describes, with the name and the actions of this one.

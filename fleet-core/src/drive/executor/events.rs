@@ -56,14 +56,14 @@ impl<B: Body> Executor<B> {
         self.take_up(now, Goal::Task(job));
         let task = task.id();
         self.reports.forget(task);
-        self.body_mut().notice(&Notice::Started { task, epoch });
+        self.machine.body_mut().notice(&Notice::Started { task, epoch });
     }
 
     fn leave_task(&mut self, now: Time, why: StopReason) {
         match (self.goal.job().map(|job| job.permitted), self.stage) {
             (Some(permitted), Stage::Follow { .. }) if why.is_change_of_plan() => {
                 self.drive_on_for(now, Goal::Idle);
-                self.body_mut().notice(&Notice::Stopped {
+                self.machine.body_mut().notice(&Notice::Stopped {
                     why: Some(why),
                     permitted,
                 });

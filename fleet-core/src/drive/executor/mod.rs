@@ -61,15 +61,12 @@ pub struct Executor<B: Body> {
     reports: Reports,
     /// Whether the body has ever had own prices.
     has_priced: bool,
-    /// Whether the node has yet to warn that the body leaves `stops_by_itself` at its default.
-    assumes_watchdog: bool,
 }
 
 impl<B: Body> Executor<B> {
     /// Creates an executor, and halts `body`: it may still follow a command of an earlier process.
     pub fn new(body: B) -> Self {
         Executor {
-            assumes_watchdog: body.read_state().stops_by_itself.is_none(),
             machine: Machine::new(body),
             goal: Goal::Idle,
             stage: Stage::Ask,
@@ -90,9 +87,6 @@ impl<B: Body> Executor<B> {
     /// Checks that the body may go on, looks at it, and gives it the next command if that is due.
     pub fn step(&mut self, now: Time, node: &mut impl NodeAccess) {
         self.stepped = now;
-        if self.assumes_watchdog {
-            self.assumes_watchdog = node.with_turn(|turn| turn.node.warn_of_watchdog()).is_none();
-        }
         self.course.set_stale(false);
         self.note_pick(now);
         self.doubts.read(now, &self.machine.body_mut().health());
@@ -134,7 +128,7 @@ impl<B: Body> Executor<B> {
             }
             (_, Progress::Busy) => {}
             (Stage::AtStop(..), _) => self.begin(now, node),
-            (Stage::Work, Progress::InDoubt(reason)) if self.goal.job().is_some_and(Job::changes_load) => {
+            (Stage::Work, Progress::InDoubt(reason)) if self.goal.job().is_some_and(Job::waits_in_doubt) => {
                 self.give_back_in_doubt(reason);
             }
             (
@@ -183,7 +177,7 @@ impl<B: Body> Executor<B> {
 
     /// Returns the latest time for the next [`step`](Self::step): at most 50 ms after the last one.
     pub fn wake(&self) -> Time {
-        let left = self.body().time_left().unwrap_or(LOOK);
+        let left = self.machine.body().time_left().unwrap_or(LOOK);
         self.due().min(self.stepped + left.clamp(SHORTEST_LOOK, LOOK))
     }
 
@@ -210,12 +204,12 @@ impl<B: Body> Executor<B> {
 
     /// Returns the body.
     pub const fn body(&self) -> &B {
-        self.machine.body()
+        &self.machine.body().body
     }
 
     /// Returns the body, to feed it with readings. Leave its commands to the executor.
     pub const fn body_mut(&mut self) -> &mut B {
-        self.machine.body_mut()
+        &mut self.machine.body_mut().body
     }
 
     /// Reads the pose for a node that acts before the next step. It is not valid while the robot has none, or doubts it.
@@ -275,7 +269,7 @@ impl<B: Body> Executor<B> {
         let job = self
             .goal
             .job()
-            .filter(|job| self.stage == Stage::Work && job.changes_load());
+            .filter(|job| self.stage == Stage::Work && job.has_effect());
         if let Some(task) = job.map(|job| job.task.id()) {
             match self.machine.look_again() {
                 Progress::Finished => self
@@ -287,16 +281,19 @@ impl<B: Body> Executor<B> {
         }
         if self.stage == Stage::Work && !self.is_charging() {
             self.wind_down = WindDown::Halted;
+            self.work.note_halt();
         }
         self.course.note_stop();
         self.machine.halt();
         self.stage = Stage::Ask;
     }
 
-    /// The node would take a failure to mean that the load is as before.
+    /// The node would take a failure to mean that nothing was done.
     fn give_back_in_doubt(&mut self, reason: String) {
-        self.body_mut().notice(&Notice::InDoubt(reason));
-        self.give_back();
+        let Some(task) = self.task() else { return };
+        self.machine.body_mut().notice(&Notice::InDoubt(reason.clone()));
+        self.end(&Notice::GivenBack);
+        self.reports.add(task, Report::InDoubt(reason));
         // The halt has found the same doubt again.
         self.work.take_doubt(None);
     }
@@ -315,7 +312,7 @@ impl<B: Body> Executor<B> {
         self.break_off();
         self.doubts.set(None);
         self.retries.end_trip();
-        self.body_mut().notice(notice);
+        self.machine.body_mut().notice(notice);
     }
 
     fn stop(&mut self, why: Option<StopReason>) {
@@ -579,7 +576,7 @@ impl<B: Body> Executor<B> {
     }
 
     fn begin_work(&mut self, now: Time, task: TaskId, node: &mut impl NodeAccess) {
-        let stops_by_itself = self.machine.state().stops_by_itself != Some(false);
+        let stops_by_itself = self.machine.state().stops_by_itself == Some(true);
         let ready = Report::Ready { stops_by_itself };
         let answer = self.exchange(now, node, move |turn| turn.report(task, ready));
         let (Some((reply, Some(result))), Some(job), None) = (answer, self.goal.job(), self.doubts.get())
@@ -591,7 +588,7 @@ impl<B: Body> Executor<B> {
             Ok(()) | Err(ReportError::OutOfOrder) if !reply.lacks_resource && !self.course.lacks_room() => {
                 match self.work.start(
                     job,
-                    reply.work,
+                    &reply,
                     self.machine.motion().is_busy(),
                     self.machine.body_mut(),
                 ) {
@@ -617,7 +614,10 @@ impl<B: Body> Executor<B> {
             self.exchange(now, node, |turn| turn.finish_charge());
             return self.head_for(Goal::Idle);
         };
-        self.reports.add(task, work::success(self.machine.body_mut()));
+        match work::success(self.machine.body_mut()) {
+            Report::InDoubt(reason) => return self.give_back_in_doubt(reason),
+            done => self.reports.add(task, done),
+        }
         self.stage = Stage::Ask;
         match self.reports.send(node) {
             // The node has stopped the task at this very moment, and its event is on the way.
@@ -651,7 +651,7 @@ impl<B: Body> Executor<B> {
         // Also a robot that gives up tells of the spot, so that its next way leads around it.
         self.exchange(now, node, |_| ());
         match again.is_some() && tries_again {
-            true => self.body_mut().notice(&Notice::Blocked(reason)),
+            true => self.machine.body_mut().notice(&Notice::Blocked(reason)),
             false => self.fail(now, reason, node),
         }
     }

@@ -82,6 +82,7 @@ impl Timekeeper<'_> {
         let own = self.calendar.own;
         let verdict = self.clocks.vote(self.me.id, own, before.ahead(), self.config);
         (self.calendar.fleet, self.me.gate.doubts_calendar) = (verdict.ahead, verdict.is_doubtful);
+        self.calendar.is_disputed = verdict.is_disputed;
         let error = |calendar: Calendar| calendar.own.saturating_sub(calendar.ahead());
         if error(before).abs_diff(error(*self.calendar)) > CALENDARS_AGREE {
             let (own, fleet) = (self.calendar.own_at(now), self.calendar.at(now).utc);

@@ -89,6 +89,8 @@ pub(crate) struct Verdict {
     pub(super) ahead: Option<i64>,
     /// Whether one more voter could change the result, or a question is open.
     pub(super) is_doubtful: bool,
+    /// Whether another node contradicts the result, and none confirms it.
+    pub(super) is_disputed: bool,
 }
 
 fn agree(one: i64, other: i64) -> bool {
@@ -206,6 +208,7 @@ impl Clocks {
         Verdict {
             ahead: Some(winner).filter(|winner| !agree(*winner, own)),
             is_doubtful: is_disputed || self.others.values().any(|other| other.ahead.is_none()),
+            is_disputed,
         }
     }
 }

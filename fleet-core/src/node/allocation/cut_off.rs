@@ -174,6 +174,7 @@ impl Found {
                 ..Epoch::ZERO
             },
             begun: false,
+            first_stop: 0,
         }
     }
 }

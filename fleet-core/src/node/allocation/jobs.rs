@@ -3,7 +3,7 @@
 use alloc::boxed::Box;
 
 use crate::computation::Computation;
-use crate::sorted::SortedMap;
+use crate::sorted::{SortedMap, SortedSet};
 use crate::time::Time;
 use crate::travel::{HeldUp, Meter, Travel};
 
@@ -30,7 +30,8 @@ impl Job {
         self.is_done
     }
 
-    pub(crate) const fn ticket(&self) -> u64 {
+    /// Returns the number by which the node knows the job.
+    pub const fn ticket(&self) -> u64 {
         self.ticket
     }
 
@@ -47,14 +48,14 @@ pub(crate) struct Loans {
     last_ticket: u64,
     /// By ticket: until when each job that has not come back is awaited.
     deadlines: SortedMap<u64, Time>,
-    /// Whether one has not come back in time. The next one might not either, so the node lends no more.
-    has_lost_one: bool,
+    /// Those that have not come back in time. The next one might not either, so the node lends none until they are back.
+    lost: SortedSet<u64>,
 }
 
 impl Loans {
-    /// Returns the ticket for the next job, unless the node lends no more.
+    /// Returns the ticket for the next job, unless the node lends none now.
     pub(crate) fn next_ticket(&self) -> Option<u64> {
-        (!self.has_lost_one).then_some(self.last_ticket + 1)
+        self.lost.is_empty().then_some(self.last_ticket + 1)
     }
 
     pub(crate) fn lend(&mut self, ticket: u64, computation: Box<dyn Computation>, deadline: Time) -> Job {
@@ -76,7 +77,12 @@ impl Loans {
 
     /// Waits for a job no longer. It `is_lost` if the node has still needed it.
     pub(crate) fn end(&mut self, ticket: u64, is_lost: bool) {
-        self.has_lost_one |= is_lost;
+        self.lost.extend(is_lost.then_some(ticket));
+        self.deadlines.remove(&ticket);
+    }
+
+    pub(crate) fn take_back(&mut self, ticket: u64) {
+        self.lost.remove(&ticket);
         self.deadlines.remove(&ticket);
     }
 }

@@ -48,6 +48,12 @@ impl Node {
         Some(condition)
     }
 
+    /// Returns whether critical tasks keep all other work from some robot, so that tasks starve. Only the leader knows.
+    pub fn is_overloaded(&self, now: Time) -> bool {
+        let now = self.calendar.at(now).utc;
+        self.coordinator.as_ref().is_some_and(|it| it.is_overloaded(now))
+    }
+
     pub(super) fn overdue(&self, robot: RobotId, now: Time) -> Option<Condition> {
         let member = self.coordinator.as_ref()?.member(robot)?;
         let overdue = Condition::Overdue(member.overrun()?);

@@ -33,7 +33,7 @@ impl Node {
     }
 
     pub(crate) fn set_scheme(&mut self, scheme: Arc<dyn PriorityScheme + Send + Sync>) {
-        self.scheme = Some(Custom(scheme));
+        self.scheme = Some(Custom(Arc::new(crate::urgency::Guarded(scheme))));
     }
 
     /// Makes this witness award tasks as `allocator` [proposes](crate::allocate::custom), and not by a plan of its own.
@@ -91,12 +91,17 @@ impl Node {
     /// done, and pass it to [`handle_job`](Self::handle_job). The job comes to the same result as the slices.
     ///
     /// Several jobs can be out at a time, and the fleet may wait for one of them, so advance them in turn. If a job is not
-    /// back within a minute, the node begins anew and does all further work in slices.
+    /// back within a minute, the node [says so](crate::Event::JobOverdue), begins anew, and works in slices until the job is back.
     pub fn take_job(&mut self) -> Option<Job> {
         let ticket = self.loans.next_ticket()?;
         let (computation, deadline) = self.computations().find_map(|running| running.lend(ticket))?;
         self.note(|| Input::JobTaken);
         Some(self.loans.lend(ticket, computation, deadline))
+    }
+
+    /// Returns whether the node still needs the job with this [`ticket`](Job::ticket). If not, give the job back unfinished.
+    pub fn needs_job(&mut self, ticket: u64) -> bool {
+        self.computations().any(|running| running.awaits(ticket))
     }
 
     /// Gives the node a job back. The node uses the result in its next [`handle_timeout`](Self::handle_timeout), as far as
@@ -105,7 +110,7 @@ impl Node {
     /// If the job is not done, and the node still needs it, this call does all the rest of it.
     pub fn handle_job(&mut self, now: Time, job: Job, travel: &mut dyn Travel) {
         self.note(|| Input::JobDone(now, job.ticket()));
-        self.loans.end(job.ticket(), false);
+        self.loans.take_back(job.ticket());
         if let Some(running) = self.computations().find(|running| running.awaits(job.ticket())) {
             running.take_back(job.finish(travel), now);
         }

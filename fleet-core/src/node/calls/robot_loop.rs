@@ -65,10 +65,16 @@ impl Node {
         )
     }
 
-    /// Whether the robot on this node has begun to pick up or put down for `task`, and has not reported the end.
-    pub(crate) fn is_load_open(&self, task: TaskId) -> bool {
-        let mut own = self.robot.iter().flat_map(|robot| robot.commitments());
-        own.any(|one| one.task() == Some(task) && !one.is_certain() && !one.is_cleared)
+    /// Whether the robot on this node has announced a pick, a drop or an action for `task`, and has not reported the end.
+    pub(crate) fn has_open_effect(&self, task: TaskId) -> bool {
+        self.robot
+            .as_ref()
+            .is_some_and(|robot| robot.has_open_effect(task))
+    }
+
+    /// Whether an earlier owner of `task` may have begun the work at its next stop.
+    pub(crate) fn is_repeated(&self, task: TaskId) -> bool {
+        self.robot.as_ref().is_some_and(|robot| robot.is_repeated(task))
     }
 
     /// The number of the work to which the robot on this node has committed for `task`.
@@ -111,11 +117,6 @@ impl Node {
         if is_news && self.takes_part() {
             self.with_robot(now, travel, |robot, cx| robot.confirm_flag(cx));
         }
-    }
-
-    /// The robot loop has a body that does not say whether it stops by itself.
-    pub(crate) fn warn_of_watchdog(&mut self) {
-        self.out.event(crate::output::Event::WatchdogAssumed);
     }
 
     /// Whether the robot's health forbids every drive.

@@ -1,7 +1,9 @@
 //! What the simulator's checkers ask of a node, beyond the public calls.
 
 use crate::edition::Edition;
+use crate::ids::TaskId;
 use crate::node::Node;
+use crate::standing::Urgency;
 
 impl Node {
     /// Whether this process takes part as a witness that knows all of that. The journal of a [copy](Self::copied)
@@ -20,6 +22,11 @@ impl Node {
     pub(crate) fn knows_another(&self, other: &Node) -> bool {
         let known = self.me.register().process_of(other.me.id);
         known.is_some_and(|(process, boot)| Some(process) != other.me.gate.process() || boot > other.me.boot)
+    }
+
+    /// The urgency that `task` has in the plan of the robot.
+    pub(crate) fn planned_urgency(&self, task: TaskId) -> Option<Urgency> {
+        self.robot.as_ref()?.urgency_of(task)
     }
 
     /// Whether the robot waits for a charger, drives to one, or charges.

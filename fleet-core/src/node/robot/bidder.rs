@@ -280,8 +280,10 @@ impl Bidder {
         self.offers.learn(from, award.lot, work, cx);
         work.replan(cx);
         let situation = Situation::new(work, service, cx);
-        let (task, job, quote) = self.offers.buy(number, award.limit, situation, &mut cx.travel)?;
-        work.hold(Held::new(task, award.epoch, from, cx.now.time), &job, quote, cx);
+        let (task, first_stop, job, quote) =
+            self.offers.buy(number, award.limit, situation, &mut cx.travel)?;
+        let held = Held::new(task, award.epoch, from, cx.now.time);
+        work.hold(held.beginning_at(first_stop), &job, quote, cx);
         Ok(())
     }
 }

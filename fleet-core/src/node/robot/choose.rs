@@ -115,13 +115,19 @@ impl Robot for Chooser<'_> {
         price::surcharge(task, self.work)
     }
 
-    fn claim(&mut self, task: Arc<Task>, standing: Standing, epoch: Epoch, cx: &mut Context<'_>) -> bool {
+    fn claim(
+        &mut self,
+        (task, first_stop): (Arc<Task>, u32),
+        standing: Standing,
+        epoch: Epoch,
+        cx: &mut Context<'_>,
+    ) -> bool {
         let work = &mut *self.work;
         if work.fences().bars(task.id(), epoch) {
             return false;
         }
         work.drop_task(task.id(), StopReason::Revoked, cx);
-        let job = price::job_of(work.new_key(), &task, &standing, work, cx);
+        let job = price::job_of(work.new_key(), (&task, first_stop), &standing, work, cx);
         work.replan(cx);
         let quote = price::of_task(
             &task,
@@ -133,7 +139,7 @@ impl Robot for Chooser<'_> {
             return false;
         };
         let held = Held::new(task, epoch, work.robot().id().node(), cx.now.time);
-        work.hold(held, &job, quote, cx);
+        work.hold(held.beginning_at(first_stop), &job, quote, cx);
         true
     }
 

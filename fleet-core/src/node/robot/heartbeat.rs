@@ -95,6 +95,7 @@ impl Heartbeats {
         let (robot, tasks) = (work.robot(), work.tasks());
         show_revisions(tasks, cx);
         let news = work.news().pending();
+        let news = news.map(|(task, epoch, news)| (task.id(), epoch, news.clone()));
         let ordered = tasks.iter().filter(|held| held.order().number > 0);
         let heartbeat = Message::Heartbeat(Heartbeat {
             ask,
@@ -107,9 +108,7 @@ impl Heartbeats {
             activity: work.activity(),
             free,
             claims: tasks.claims().collect(),
-            news: news
-                .map(|(task, epoch, news)| (task.id(), epoch, news.clone()))
-                .collect(),
+            news: work.news().progress().chain(news).collect(),
             orders: ordered.map(|held| (held.id(), held.order())).collect(),
             drain: service.drain().into(),
             adrift: self.leader == Leader::Lost,

@@ -68,7 +68,7 @@ impl Motion {
         cx.out.event(Event::Start {
             task: held.task().clone(),
             epoch: held.epoch(),
-            stops_done: held.stops_done().unwrap_or(0),
+            stops_done: held.finished(),
         });
     }
 

@@ -36,6 +36,8 @@ struct Pending {
     task: Arc<Task>,
     epoch: Epoch,
     news: News,
+    /// How many stops are finished.
+    stops_done: u32,
     noted: SortedSet<NodeId>,
     /// Witnesses that know no such task.
     unknown: SortedSet<NodeId>,
@@ -67,6 +69,7 @@ impl FinalNews {
                 task: held.task().clone(),
                 epoch,
                 news,
+                stops_done: held.finished(),
                 noted: SortedSet::new(),
                 unknown: SortedSet::new(),
             };
@@ -124,6 +127,14 @@ impl FinalNews {
         self.pending
             .values()
             .map(|told| (&told.task, told.epoch, &told.news))
+    }
+
+    /// How far the robot has come with the tasks that it has left half done. It may have been cut off when it reported that.
+    pub(super) fn progress(&self) -> impl Iterator<Item = (TaskId, Epoch, News)> {
+        let is_half_done =
+            |told: &&Pending| told.stops_done > 0 && told.news != News::Done && told.task.resumes();
+        let half_done = self.pending.values().filter(is_half_done);
+        half_done.map(|told| (told.task.id(), told.epoch, News::Progress(told.stops_done)))
     }
 
     pub(super) fn pending_of(&self, task: TaskId) -> Option<(Epoch, &News)> {

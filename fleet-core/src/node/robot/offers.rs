@@ -44,6 +44,7 @@ pub(super) struct Offers {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 struct Offered {
     task: Arc<Task>,
+    first_stop: u32,
     /// The number that the robot's schedule will know the task by.
     key: u32,
     /// The standing of the task, until its ways are measured.
@@ -158,6 +159,7 @@ impl Offers {
         }
         let offered = Offered {
             task: Arc::new(lot.task),
+            first_stop: lot.first_stop,
             key: work.new_key(),
             unmeasured: Some(lot.standing),
             job: None,
@@ -201,7 +203,7 @@ impl Offers {
         limit: Option<Cost>,
         situation: Situation<'_>,
         travel: &mut HeldUp<'_>,
-    ) -> Result<(Arc<Task>, Job, Quote), Decline> {
+    ) -> Result<(Arc<Task>, u32, Job, Quote), Decline> {
         let offered = self.lots.get_mut(&number).ok_or(Decline::Unreachable)?;
         offered.measure(travel);
         let quote = offered.quote(situation, travel)?;
@@ -210,8 +212,11 @@ impl Offers {
         }
         match self.lots.remove(&number) {
             Some(Offered {
-                task, job: Some(job), ..
-            }) => Ok((task, job, quote)),
+                task,
+                first_stop,
+                job: Some(job),
+                ..
+            }) => Ok((task, first_stop, job, quote)),
             _ => Err(Decline::Unreachable),
         }
     }
@@ -257,7 +262,7 @@ impl Offered {
         // A task with one stop has no way of its own, but its bid will ask for the way there.
         travel.expect(self.task.stops()[0].place);
         travel.charge(BID);
-        self.job = Job::new(self.key, &self.task, &standing, travel);
+        self.job = Job::of_rest(self.key, &self.task, self.first_stop as usize, &standing, travel);
         self.holdups = travel.holdups().cloned();
         true
     }

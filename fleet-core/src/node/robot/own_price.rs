@@ -5,6 +5,7 @@ use alloc::sync::Arc;
 use ordered_float::OrderedFloat;
 
 use crate::custom::Custom;
+use crate::panics::catch;
 use crate::pricing::{OwnPrice, Pricing, valid_slowness};
 use crate::task::Task;
 
@@ -25,9 +26,12 @@ impl Pricer {
     }
 
     pub(super) fn price(&self, task: &Task) -> OwnPrice {
-        self.pricing
-            .as_ref()
-            .map_or_else(OwnPrice::new, |pricing| pricing.0.price(task))
+        let price = |pricing: &Custom<dyn Pricing>| catch(|| pricing.0.price(task));
+        match self.pricing.as_ref().map(price) {
+            None => OwnPrice::new(),
+            Some(Ok(price)) => price,
+            Some(Err(message)) => OwnPrice::declined(&alloc::format!("its price has panicked: {message}")),
+        }
     }
 
     pub(super) fn slowness(&self) -> f64 {
@@ -40,7 +44,7 @@ impl Pricer {
         self.slowness = self
             .pricing
             .as_ref()
-            .map(|pricing| valid_slowness(pricing.0.slowness()).into());
+            .map(|pricing| valid_slowness(catch(|| pricing.0.slowness()).unwrap_or(before)).into());
         self.slowness() != before
     }
 }

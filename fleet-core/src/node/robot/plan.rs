@@ -284,6 +284,29 @@ impl Plan {
         Some(job)
     }
 
+    /// Takes out a task that has not begun. Returns its job without this many of the first `stops`.
+    pub(super) fn take_out_to_shorten(
+        &mut self,
+        task: TaskId,
+        stops: u32,
+        cx: &mut Context<'_>,
+    ) -> Option<Job> {
+        let job = self.schedule.remove(self.key_of(task)?, &mut cx.travel)?;
+        self.has_shrunk = true;
+        job.without_first(stops as usize)
+    }
+
+    /// The urgency with which `task` is planned.
+    #[cfg(feature = "sim")]
+    pub(super) fn urgency_of(&self, task: TaskId) -> Option<crate::standing::Urgency> {
+        let key = self.key_of(task)?;
+        self.schedule
+            .jobs()
+            .iter()
+            .find(|job| job.key() == key)
+            .map(Job::urgency)
+    }
+
     /// Plans a job anew that was taken out. Returns its task if it fits nowhere.
     pub(super) fn put_back(&mut self, job: &Job, cx: &mut Context<'_>) -> Option<TaskId> {
         let Ok(place) = self.schedule.best_insertion(job, &mut cx.travel) else {

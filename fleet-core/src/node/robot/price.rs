@@ -45,15 +45,15 @@ pub(super) fn surcharge(task: &Task, work: &Work) -> Surcharge {
     )
 }
 
-/// Prepares `task` for the robot's schedule, which will know it by `key`. `None` if there is no way between its stops.
+/// Prepares `task` from this stop on for the robot's schedule, which will know it by `key`. `None` if there is no way between its stops.
 pub(super) fn job_of(
     key: u32,
-    task: &Task,
+    (task, first_stop): (&Task, u32),
     standing: &Standing,
     work: &Work,
     cx: &mut Context<'_>,
 ) -> Option<Job> {
-    let mut job = Job::new(key, task, standing, &mut cx.travel)?;
+    let mut job = Job::of_rest(key, task, first_stop as usize, standing, &mut cx.travel)?;
     surcharge(task, work).add_to(&mut job, &mut cx.travel);
     Some(job)
 }

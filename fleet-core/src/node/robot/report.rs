@@ -13,14 +13,14 @@ pub enum Report {
     Begun,
     /// The work at this stop is finished. After the last stop the task is done.
     StopDone,
-    /// The robot cannot do the task, for this reason. Another robot can try, until
+    /// The robot cannot do the task for this reason, and has done nothing at this stop. Another robot can try, until
     /// [`Config::attempts`](crate::Config::attempts) attempts have failed. The node keeps the first 1,024 bytes of the
     /// reason.
     Failed(String),
     /// The robot returns the task undone. This does not count as a failed attempt.
     GiveBack,
-    /// As [`StopDone`](Self::StopDone), with a [result](crate::Node::results) of the work. The node keeps its first 512
-    /// bytes.
+    /// As [`StopDone`](Self::StopDone), with a [result](crate::Node::results) of the work. If that has more than
+    /// [`limits::RESULT_BYTES`], the stop fails.
     StopDoneWith(String),
     /// As [`Begun`](Self::Begun), but the node refuses this until a majority of the witnesses has stored the
     /// [commitment](crate::ledger::Commitment) that the task needs, if it needs one.
@@ -28,9 +28,12 @@ pub enum Report {
         /// What [`Body::stops_by_itself`](crate::Body::stops_by_itself) returns.
         stops_by_itself: bool,
     },
+    /// The work has ended for this reason, and nobody knows how much of it is done. By default the task then waits for a
+    /// person.
+    InDoubt(String),
 }
 
-/// Why a node refused a report. Nothing has changed.
+/// Why a node refused a report. Nothing has changed, unless the result was too long.
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
 #[non_exhaustive]
 pub enum ReportError {
@@ -57,6 +60,10 @@ pub enum ReportError {
     /// [`Ready`](Report::Ready) again after [`Event::Committed`](crate::Event::Committed).
     #[error("the commitment is not stored yet: wait for the event that tells so")]
     NotCommitted,
+    /// The result has this many bytes, which is more than [`limits::RESULT_BYTES`]. The stop has failed for that reason, and
+    /// the robot has left the task.
+    #[error("the work is done, but its result has {0} bytes, and the limit is {limit}", limit = limits::RESULT_BYTES)]
+    LongResult(usize),
 }
 
 /// At most [`limits::NOTE_BYTES`] of it: it is repeated with every heartbeat until it is noted.

@@ -35,6 +35,10 @@ pub(super) struct Held {
     taken: Time,
     /// Stops finished; `None` before work has begun.
     stops_done: Option<u32>,
+    /// Other robots have done the stops before this one.
+    first_stop: u32,
+    /// The last stop at which any robot may have begun the work, apart from the work that goes on now.
+    attempted: Option<u32>,
     /// What people ordered of it.
     order: Order,
     /// What is known of the others of its team, until work has begun.
@@ -50,8 +54,21 @@ impl Held {
             from,
             taken: now,
             stops_done: None,
+            first_stop: 0,
+            attempted: None,
             order: Order::default(),
         }
+    }
+
+    /// The same for a task of which other robots have done the stops before this one.
+    pub(super) fn beginning_at(mut self, first_stop: u32) -> Self {
+        self.skip_to(first_stop);
+        self
+    }
+
+    fn skip_to(&mut self, first_stop: u32) {
+        self.first_stop = first_stop;
+        self.team.take_if(|_| first_stop > 0);
     }
 
     /// The same for a task that the robot has begun under an earlier epoch.
@@ -95,22 +112,32 @@ impl Held {
 
     /// The first stop that is not finished.
     pub(super) fn next_stop(&self) -> Option<Place> {
-        Some(self.task.stops().get(self.finished())?.place)
+        Some(self.task.stops().get(self.finished() as usize)?.place)
     }
 
     /// Whether a robot that carries `aboard` stays between empty and `capacity` at the stops that are left.
     ///
     /// It may always put down. It can seem to carry too much: a witness that restarts tells of loads that are long gone.
     pub(super) fn fits(&self, mut aboard: Load, capacity: Load) -> bool {
-        self.task.stops().iter().skip(self.finished()).all(|stop| {
-            let most = Load::max(&capacity, &aboard);
-            aboard = aboard + stop.load;
-            stop.load == Load::ZERO || (aboard.fits(&most) && Load::ZERO.fits(&aboard))
-        })
+        self.task
+            .stops()
+            .iter()
+            .skip(self.finished() as usize)
+            .all(|stop| {
+                let most = Load::max(&capacity, &aboard);
+                aboard = aboard + stop.load;
+                stop.load == Load::ZERO || (aboard.fits(&most) && Load::ZERO.fits(&aboard))
+            })
     }
 
-    fn finished(&self) -> usize {
-        self.stops_done.unwrap_or(0) as usize
+    /// How many stops are finished, by this robot or by others.
+    pub(super) fn finished(&self) -> u32 {
+        self.stops_done.unwrap_or(self.first_stop)
+    }
+
+    /// Whether some robot may have begun the work at the next stop before.
+    pub(super) fn is_repeated(&self) -> bool {
+        self.attempted >= Some(self.finished())
     }
 
     fn is_there(&self) -> bool {
@@ -179,14 +206,26 @@ impl Tasks {
     /// Work at a stop begins. Returns the epoch if that is the first work on the task.
     pub(super) fn begin(&mut self, task: TaskId) -> Option<Epoch> {
         let held = self.held.get_mut(&task).filter(|held| !held.has_begun())?;
-        held.stops_done = Some(0);
+        held.stops_done = Some(held.first_stop);
         Some(held.epoch)
+    }
+
+    /// Some robot may have begun the work at this stop of `task`.
+    pub(super) fn note_attempt(&mut self, task: TaskId, stop: u32) {
+        if let Some(held) = self.held.get_mut(&task) {
+            held.attempted = held.attempted.max(Some(stop));
+        }
+    }
+
+    /// Other robots have done the stops of `task` before this one.
+    pub(super) fn skip_to(&mut self, task: TaskId, first_stop: u32) {
+        self.held.entry(task).and_modify(|held| held.skip_to(first_stop));
     }
 
     /// Work at a stop is finished. Returns the number of finished stops, and the task.
     pub(super) fn finish_stop(&mut self, task: TaskId) -> Option<(u32, &Held)> {
         let held = self.held.get_mut(&task)?;
-        let done = held.stops_done.unwrap_or(0) + 1;
+        let done = held.finished() + 1;
         held.stops_done = Some(done);
         Some((done, held))
     }

@@ -138,6 +138,10 @@ impl Node {
         Ok(TaskStatus {
             phase: state.phase.clone(),
             robot: state.robot,
+            needs_person: matches!(
+                why,
+                Some(crate::waiting::Waiting::Committed { has_failed: true, .. })
+            ),
             waiting: why.map(|why| why.describe(&|id| id.to_string())),
         })
     }

@@ -11,11 +11,11 @@ const STREAM: u64 = 0x6c6f_6164_6c6f_6164;
 const CAPACITY: f64 = 10.0;
 
 impl Storm {
-    /// Makes deliveries of most exclusive tasks with several stops. Each fills a robot or half of it, and half of them
-    /// [ask](OnLoss::Ask).
+    /// Makes deliveries of most exclusive tasks with several stops. Each fills a robot or half of it. Half of them have the
+    /// default `on_loss`, and the others [retry](OnLoss::Retry) or [ask](OnLoss::Ask).
     #[must_use]
     pub fn with_loads(mut self) -> Self {
-        let mut random = Random::new(self.seed ^ STREAM);
+        let (mut random, mut drops) = (Random::new(self.seed ^ STREAM), Random::new(!self.seed));
         for robot in &mut self.robots {
             let mut spec = RobotSpec::from(robot.clone());
             spec.capacity = vec![CAPACITY];
@@ -29,8 +29,10 @@ impl Storm {
             let mut spec = TaskSpec::from(task.clone());
             let load = Load::new(&[CAPACITY / f64::from(1 + random.below(2))]).expect("valid");
             let pickup = random.below(last as u32) as usize;
-            (spec.stops[pickup].load, spec.stops[last].load) = (load, Load::ZERO - load);
-            spec.on_loss = random.pick(&[OnLoss::Retry, OnLoss::Ask]);
+            // A stop may follow the drop, so that another robot can go on after finished picks and drops.
+            let drop = if drops.chance(0.5) { last } else { pickup + 1 };
+            (spec.stops[pickup].load, spec.stops[drop].load) = (load, Load::ZERO - load);
+            spec.on_loss = random.pick(&[OnLoss::Retry, OnLoss::Resume, OnLoss::Resume, OnLoss::Ask]);
             *task = task.with_spec(spec).expect("valid");
         }
         self

@@ -230,6 +230,10 @@ impl Legs {
 }
 
 impl Body for Legs {
+    fn stops_by_itself(&self) -> bool {
+        true
+    }
+
     fn drive(&mut self, to: Place) {
         self.send(to.point().map(Command::Line));
     }

@@ -62,8 +62,14 @@ pub(crate) trait Robot {
     fn new_key(&mut self) -> u32;
     /// What it adds to the price of the task.
     fn surcharge(&self, task: &Task) -> Surcharge;
-    /// Takes a task that it chose, and claims it; `false` if it does not fit any more.
-    fn claim(&mut self, task: Arc<Task>, standing: Standing, epoch: Epoch, cx: &mut Context<'_>) -> bool;
+    /// Takes a task that it chose, from this stop on, and claims it; `false` if it does not fit any more.
+    fn claim(
+        &mut self,
+        task: (Arc<Task>, u32),
+        standing: Standing,
+        epoch: Epoch,
+        cx: &mut Context<'_>,
+    ) -> bool;
     /// Under a later epoch somebody else had a task that it claims, and it is open again: lets it go, if it has not begun
     /// it.
     fn let_go(&mut self, task: TaskId, cx: &mut Context<'_>);
@@ -265,10 +271,12 @@ impl Distributed {
             }
         }
         for task in come {
-            if let Some((content, submitted)) = self.board.get(task).and_then(|post| post.content()) {
+            if let Some(post) = self.board.get(task)
+                && let Some((content, submitted)) = post.content()
+            {
                 self.steps.unmeasured.push_back(Unmeasured {
                     key: robot.new_key(),
-                    task: content.clone(),
+                    task: Task::rest(content, post.first_stop()),
                     standing: self.bidding.standing(content, *submitted, cx),
                     surcharge: robot.surcharge(content),
                 });
@@ -371,7 +379,7 @@ impl Distributed {
         let epoch = post.epoch().max(epoch_bound).next(self.boot, self.me);
         self.bidding.raise_epoch_bound(task, epoch);
         let standing = self.bidding.standing(&content, submitted, cx);
-        let claimed = robot.claim(content, standing, epoch, cx);
+        let claimed = robot.claim((content, post.first_stop()), standing, epoch, cx);
         if claimed {
             let me = self.me.robot();
             let others = self.consensus.bids_for(task);

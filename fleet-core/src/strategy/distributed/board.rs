@@ -25,6 +25,7 @@ pub(super) struct Post {
     ready: bool,
     lapsed: Epoch,
     begun: bool,
+    first_stop: u32,
     /// Its owner under this epoch does not seem to know. Witnesses that begin anew forget who owned what, so nobody may
     /// ever say so.
     doubted: Option<Epoch>,
@@ -48,6 +49,11 @@ impl Post {
     /// The task, and when it was submitted, once that is known.
     pub(super) fn content(&self) -> Option<&(Arc<Task>, UtcTime)> {
         self.content.as_ref()
+    }
+
+    /// The stop at which the next robot begins.
+    pub(super) const fn first_stop(&self) -> u32 {
+        self.first_stop
     }
 
     pub(super) const fn epoch(&self) -> Epoch {
@@ -115,10 +121,11 @@ impl Post {
     }
 
     fn join(&mut self, other: &Posting) -> bool {
-        let parts = |post: &Post| (post.ready, post.lapsed, post.order, post.begun);
+        let parts = |post: &Post| (post.ready, post.lapsed, post.order, post.begun, post.first_stop);
         let before = parts(self);
         self.ready |= other.ready;
         self.begun |= other.begun;
+        self.first_stop = self.first_stop.max(other.first_stop);
         self.lapsed = self.lapsed.max(other.lapsed);
         self.order = self.order.max(other.order);
         let learned = match (&mut self.content, &other.content) {
@@ -200,6 +207,7 @@ impl Board {
             ready: false,
             lapsed: Epoch::ZERO,
             begun: false,
+            first_stop: 0,
             doubted: None,
         });
         let new = post.join(posting);
@@ -285,6 +293,7 @@ impl Board {
             ready: post.ready,
             lapsed: post.lapsed,
             begun: post.begun,
+            first_stop: post.first_stop,
         })
     }
 

@@ -99,6 +99,7 @@ impl Body for Vehicle {
             tag: ids::tag(self.number),
             request,
             changes_load: task.stops()[stop].load != Load::ZERO,
+            has_effect: task.has_effect_at(stop),
             until: self.link.now + task.stops()[stop].service,
             is_released: false,
         }));

@@ -48,6 +48,8 @@ pub(super) struct Work {
     pub(super) tag: u64,
     pub(super) request: Option<ActionRequest>,
     pub(super) changes_load: bool,
+    /// Whether the work must not be repeated if it may have happened.
+    pub(super) has_effect: bool,
     /// The end of a stop that has no action.
     pub(super) until: Time,
     pub(super) is_released: bool,
@@ -211,7 +213,12 @@ impl Vehicle {
                 )));
             }
             (Some(Outcome::Unknown), true) if work.is_released => {
-                return Err(Problem::Setback(
+                let problem = if work.has_effect {
+                    Problem::Failure
+                } else {
+                    Problem::Setback
+                };
+                return Err(problem(
                     "the vehicle does not tell how its action has ended".to_owned(),
                 ));
             }

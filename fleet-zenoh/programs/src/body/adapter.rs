@@ -100,6 +100,10 @@ impl<B: Body> fleet_core::Body for Adapter<B> {
         self.body.pose()
     }
 
+    fn stops_by_itself(&self) -> bool {
+        self.body.stops_by_itself()
+    }
+
     fn enter(&mut self, grant: &Grant) {
         self.body.enter(grant);
     }

@@ -10,7 +10,6 @@ pub mod socket;
 mod verdicts;
 mod way;
 
-use std::cell::Cell;
 use std::sync::Arc;
 use std::task::Waker;
 use std::time::{Duration, Instant};
@@ -60,15 +59,14 @@ pub trait Body: Send {
     fn enter(&mut self, _grant: &fleet_core::resource::Grant) {}
     /// Starts the work at this `stop` of `task`. The body is already there. [`action`] says what to do.
     fn execute(&mut self, task: &Task, stop: &Stop, now: Instant);
-    /// Returns the result of the work that has just finished, such as a reading. The orchestrators keep its first 512
-    /// bytes with the task.
+    /// Returns the result of the work that has just finished, such as a reading. The orchestrators keep it with the
+    /// task. If it has more than 512 bytes, the stop fails.
     fn result(&mut self) -> Option<String> {
         None
     }
-    /// Returns whether the work that has just [failed](Doing::Failed) is known to have left the load as it was.
+    /// Returns whether the work that has just [failed](Doing::Failed) is known to have done nothing.
     ///
-    /// Return `false` after a timeout or a lost link. At a stop that changes the load, the robot then gives its task back,
-    /// and the load counts as perhaps aboard until a person clears it.
+    /// Return `false` after a timeout or a lost link. The work is then [in doubt](Progress::InDoubt).
     fn knows_outcome(&self) -> bool {
         true
     }
@@ -115,10 +113,7 @@ pub trait Body: Send {
         false
     }
     /// Returns whether the body stops by itself when the program dies. See [`fleet_core::Body::stops_by_itself`].
-    fn stops_by_itself(&self) -> bool {
-        HAS_DEFAULT_WATCHDOG.set(true);
-        true
-    }
+    fn stops_by_itself(&self) -> bool;
     /// Tells the body whether its robot takes part in the fleet. Only then may a body take over a vehicle that another
     /// process could command.
     fn set_membership(&mut self, _membership: Membership) {}
@@ -153,11 +148,6 @@ pub trait Body: Send {
     }
 }
 
-thread_local! {
-    /// Whether the default of [`Body::stops_by_itself`] has run. Nothing else tells that from a stated `true`.
-    static HAS_DEFAULT_WATCHDOG: Cell<bool> = const { Cell::new(false) };
-}
-
 /// Collects the state from the single methods of `body`, such as [`pose`](Body::pose).
 pub fn state_of(body: &(impl Body + ?Sized)) -> BodyState {
     let is_known = |pose: &Pose| {
@@ -166,9 +156,7 @@ pub fn state_of(body: &(impl Body + ?Sized)) -> BodyState {
             .is_none_or(|point| (point.x() + point.y()).is_finite())
     };
     let mut state = BodyState::default();
-    HAS_DEFAULT_WATCHDOG.set(false);
-    state.stops_by_itself =
-        Some(body.stops_by_itself()).filter(|stops| !(*stops && HAS_DEFAULT_WATCHDOG.get()));
+    state.stops_by_itself = Some(body.stops_by_itself());
     (state.pose, state.battery, state.load) =
         (Some(body.pose()).filter(is_known), body.battery(), body.load());
     (state.footprint, state.rides_lifts) = (body.footprint(), body.rides_lifts());

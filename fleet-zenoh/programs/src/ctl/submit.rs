@@ -4,7 +4,7 @@ use std::io::{self, Read};
 use std::path::Path;
 
 use fleet_core::settings::FleetSettings;
-use fleet_core::{OnLoss, Task, UtcTime};
+use fleet_core::{Task, UtcTime};
 use fleet_files::moment::Calendar;
 use fleet_files::recurrence::Timestamp;
 use fleet_site::protocol::{self, Submitted, TASKS};
@@ -235,14 +235,8 @@ fn show(tasks: &[Task], places: &Written, calendar: &Calendar, json: bool) {
             ("after", written.after.join(" ")),
             ("team", written.team.join(" ")),
             ("assurance", unless_default(&written.assurance)),
-            // With a load, the site's default may be another.
-            (
-                "on_loss",
-                when(
-                    has_on_loss && (task.has_load() || written.on_loss != OnLoss::default()),
-                    show::plain(&written.on_loss),
-                ),
-            ),
+            // The site's default may be another.
+            ("on_loss", when(has_on_loss, show::plain(&written.on_loss))),
             ("alone", unless_default(&written.alone)),
             (
                 "interruptible",

@@ -137,7 +137,9 @@ impl Carried {
             }
             None => Vec::from_iter(self.stops_done().checked_sub(1).zip(self.change)),
         };
-        changes.retain(|(k, change)| *k < self.stops_done() && *change != Load::ZERO);
+        // The stops before its first one are booked for the robots that did them.
+        let own = self.commitment.first_stop() as usize..self.stops_done();
+        changes.retain(|(k, change)| own.contains(k) && *change != Load::ZERO);
         changes
     }
 

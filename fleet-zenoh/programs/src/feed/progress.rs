@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use fleet_core::ledger::TaskRecord;
-use fleet_core::{Event, Node, Phase, RobotId, Task, TaskId, UtcTime};
+use fleet_core::{Event, Node, OnLoss, Phase, RobotId, Task, TaskId, UtcTime};
 use fleet_site::protocol::{self, StopResult, StrandedLoad, TaskEvent};
 use ring::digest::{SHA256, digest};
 
@@ -89,9 +89,15 @@ impl TaskUpdate {
             Phase::Done => usize::MAX,
             _ => 0,
         };
+        let starts_over = |(task, _): &(Arc<Task>, _)| matches!(task.on_loss(), OnLoss::Retry | OnLoss::Ask);
+        let is_handed_over = !task.as_ref().is_some_and(starts_over);
         let stops = task.map(|(task, _)| named_stops(&task, site)).unwrap_or_default();
         let stop = |(k, stop): (usize, protocol::Stop)| {
             let mut event = new_event("stop", id, robot, Some(k), at);
+            if is_handed_over {
+                // The robot may have taken the task over after this stop, which then has its event already.
+                event.id = new_event("stop", id, None, Some(k), at).id;
+            }
             (event.location, event.action, event.load) = (stop.location, stop.action, stop.load);
             event.result = results
                 .iter()

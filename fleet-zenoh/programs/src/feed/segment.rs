@@ -11,6 +11,8 @@ use super::line::Row;
 use super::stored::Span;
 
 const FORMAT: u32 = 2;
+/// The kind of the event that ends a task which was done.
+pub(super) const DONE: &str = "done";
 /// The first line of the file with the entries.
 pub(super) const HEADER: &str = "{\"format\":2}\n";
 
@@ -45,6 +47,11 @@ pub(super) fn hash(id: &str) -> u64 {
     u64::from_be_bytes(*bytes.as_ref().first_chunk().expect("32 bytes"))
 }
 
+/// The hash under which an index has the event that says that the task of this name is done, whichever robot did it.
+pub(super) fn hash_of_done(task: &str) -> u64 {
+    hash(&format!("{DONE} {task}"))
+}
+
 impl Index {
     pub(super) fn new(before: Cursor, rows: &[Row], remember: Duration) -> Self {
         let mut head = Head {
@@ -60,7 +67,9 @@ impl Index {
             head.end.advance(*origin, *number);
             if twins.is_some() {
                 let Span { from, at } = event.span(remember);
-                keys.push((hash(&event.id), from as u32, at.ceil() as u32));
+                let done = (event.what == DONE).then(|| hash_of_done(&event.task));
+                let hashes = done.into_iter().chain([hash(&event.id)]);
+                keys.extend(hashes.map(|hash| (hash, from as u32, at.ceil() as u32)));
                 (head.since, head.until) = (head.since.min(at.max(0.0)), head.until.max(at));
                 head.kinds.insert(event.what.clone());
             }

@@ -1,5 +1,6 @@
 //! What the node, the writer and the readers of a feed share.
 
+use std::collections::HashSet;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::SyncSender;
@@ -134,6 +135,11 @@ impl Feed {
         // The recent ones come first, since events only move from there to the archive.
         let recent = self.log().find_recent(|event| search.wants(event));
         search.run(&self.log().archive, recent, self.log().remember)
+    }
+
+    /// Returns those of the `tasks`, by their names, that the feed shows as done.
+    pub(crate) fn done_among(&self, tasks: &HashSet<String>) -> HashSet<String> {
+        self.log().done_among(tasks)
     }
 
     /// Tells when there may be new events.

@@ -194,6 +194,10 @@ impl body::Body for VehicleBody {
         }
     }
 
+    fn stops_by_itself(&self) -> bool {
+        self.line.vehicle.stops_by_itself()
+    }
+
     /// The vehicle waits for obstacles by itself, and a refused order has been sent again already.
     fn classify(&self, reason: String) -> Progress {
         match self.is_blocked {

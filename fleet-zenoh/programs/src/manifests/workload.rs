@@ -155,7 +155,6 @@ impl<'a> Deployment<'a> {
         let mut settings = site.file.settings.clone();
         settings.extend(overrides);
         settings.insert("orchestrators".to_owned(), orchestrators.into());
-        settings.entry("on_loss_with_load").or_insert("ask".into());
         let checked = Settings::parse(&settings.to_string()).map_err(|wrong| wrong.within("settings"))?;
         let grace = checked.drain_within()?.as_secs().saturating_add(20);
         for workload in workloads

@@ -9,7 +9,7 @@ use fleet_live::{History, Query, View};
 use crate::names::Shown;
 
 /// These kinds have a series also while nobody has them, so that a graph shows 0.
-const KINDS: [&str; 18] = [
+const KINDS: [&str; 19] = [
     "no-majority",
     "kept-out",
     "silent-orchestrator",
@@ -27,6 +27,7 @@ const KINDS: [&str; 18] = [
     "impossible",
     "unreachable",
     "overdue",
+    "starving",
     "closure",
 ];
 

@@ -17,6 +17,9 @@ use crate::ask::Refusal;
 use crate::tasks::{places, predecessors_first, submittable, task_in};
 use crate::{Wrong, names};
 
+const DONE_BEFORE: &str =
+    "id: the history shows that this task was done: if it is a new one, take another id";
+
 /// Returns the tasks for the node, and those that do not fit the site. It fails unless all are written well.
 pub(super) fn tasks(context: &Context, mut order: Submit) -> Result<(Vec<Task>, Vec<RefusedTask>), Refusal> {
     for task in &mut order.tasks {
@@ -25,7 +28,26 @@ pub(super) fn tasks(context: &Context, mut order: Submit) -> Result<(Vec<Task>, 
     let maps = maps(context, &order.tasks)?;
     let tasks = read(order.tasks.into_iter().zip(maps), &today(context)?)?;
     let (mut fitting, mut refused) = (Vec::new(), Vec::new());
-    for (mistake, task) in context.ask_each(&tasks, |turn, task| (no_name(turn.node, &task), task))? {
+    let tasks = context.ask_each(&tasks, |turn, task| {
+        (
+            no_name(turn.node, &task),
+            turn.node.state(task.id()).is_none(),
+            task,
+        )
+    })?;
+    // The witnesses forget a task long before the history does, and would take it for a new one.
+    let name = |task: &Task| names::shown(task.id().uuid().as_u128());
+    let new = tasks
+        .iter()
+        .filter(|(_, is_new, _)| *is_new)
+        .map(|(.., task)| name(task));
+    let done = context
+        .history
+        .as_ref()
+        .map(|history| history.done_among(&new.collect()));
+    for (mistake, _, task) in tasks {
+        let is_done = done.as_ref().is_some_and(|done| done.contains(&name(&task)));
+        let mistake = mistake.or_else(|| is_done.then(|| DONE_BEFORE.to_owned()));
         let unserved = context
             .traffic
             .as_ref()

@@ -214,6 +214,10 @@ struct Treadmill {
 }
 
 impl Body for Treadmill {
+    fn stops_by_itself(&self) -> bool {
+        true
+    }
+
     fn drive(&mut self, _: Place) {
         self.drives.store(true, Relaxed);
     }

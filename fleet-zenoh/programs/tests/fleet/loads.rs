@@ -4,7 +4,8 @@ use std::fs;
 
 use serde_json::{Value, json};
 
-use crate::processes::{Fleet, Process, err, folder, out, until};
+use crate::http::Client;
+use crate::processes::{Fleet, Process, err, folder, out, until, until_ok};
 
 /// With a short lease, so that outages are short.
 const CARRIERS: &str = "robot.capacity = [10]\ntiming = { lease = 3.0, heartbeat = 0.5 }\n";
@@ -107,16 +108,42 @@ fn a_failed_safety_check_leaves_a_delivery_to_a_person_where_the_site_says_so() 
     );
 
     let output = fleet.ctl(&["reopen", "box"]);
-    assert!(output.status.success(), "{}", err(&output));
-    for words in [
-        "warning: robot-1 carries the load of box (10), at (",
-        "`fleetctl clear robot-1 box`",
-    ] {
-        assert!(err(&output).contains(words), "{}", err(&output));
+    let said = out(&output) + &err(&output);
+    assert!(
+        !output.status.success() && said.contains("robot-1 may still carry its load"),
+        "{said}"
+    );
+    for command in [&["clear", "robot-1", "box"][..], &["reopen", "box"]] {
+        let output = fleet.ctl(command);
+        assert!(output.status.success(), "{}", err(&output));
     }
     until("the other robot picks", || {
         (pickups(&fleet, 2) == 1).then_some(())
     });
+}
+
+#[test]
+fn by_default_another_robot_goes_on_after_the_last_drop_and_each_stop_is_booked_once() {
+    let mut fleet = with_slow_robot("load-resumed", CARRIERS);
+    let client = Client::of(&mut fleet, &[]);
+    let stops = [(1, 10), (1, -10), (300, 10), (301, -10)];
+    let stops = stops.map(|(x, load)| json!({"x": x, "y": 0, "load": [load]}));
+    fleet.submit(&json!({"id": "box", "stops": stops}).to_string());
+    until("it has put the load down", || {
+        (listed(&fleet)["stops_done"] == 2).then_some(())
+    });
+    kill(fleet.robots.remove(0));
+    fleet.robots.push(fleet.start_robot(2));
+    until_done(&fleet);
+    let expected = json!([[0, "robot-1"], [1, "robot-1"], [2, "robot-2"], [3, "robot-2"]]);
+    for what in ["stop", "load"] {
+        until_ok(what, || {
+            let (_, answer) = client.answer("GET", &format!("events?what={what}"), &Value::Null);
+            let events = answer["events"].as_array().into_iter().flatten();
+            let found = Value::from_iter(events.map(|event| json!([event["stop"], event["robot"]])));
+            (found == expected).then_some(()).ok_or(answer)
+        });
+    }
 }
 
 #[test]

@@ -238,6 +238,10 @@ fn an_orchestrator_with_another_map_is_kept_out() {
 struct Own(Place, RobotMap, Sender<Option<Target>>);
 
 impl Body for Own {
+    fn stops_by_itself(&self) -> bool {
+        true
+    }
+
     fn drive(&mut self, to: Place, _: Instant) {
         self.0 = to;
         self.2.send(self.1.target(to)).unwrap();

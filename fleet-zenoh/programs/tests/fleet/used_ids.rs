@@ -44,3 +44,27 @@ fn over_http_that_is_a_conflict_and_the_first_task_is_still_taken() {
     );
     assert_eq!(put(1), (200, json!({ "id": "PO-1" })));
 }
+
+#[test]
+fn a_task_that_the_history_shows_as_done_is_refused_when_the_witnesses_have_forgotten_it() {
+    let fleet = Fleet::with(
+        "used-id-forgotten",
+        1,
+        "timing = { lease = 2.0, keep = 1.0, remember = 5.0 }\n",
+    );
+    let task = json!({ "id": "order-7", "stops": [{ "x": 1, "y": 1 }] }).to_string();
+    fleet.submit(&task);
+    // Until then, the same task counts as submitted already.
+    until("it is refused", || {
+        let again = fleet.ctl_with(&["submit"], &task);
+        let said = out(&again) + &err(&again);
+        (!again.status.success() && said.contains("the history shows that this task was done")).then_some(())
+    });
+    assert_eq!(
+        std::fs::read_to_string(fleet.log(1))
+            .unwrap()
+            .matches("\"begin\"")
+            .count(),
+        1
+    );
+}

@@ -33,6 +33,8 @@ pub struct AsyncAdapter<B> {
     surely_over: Time,
     leeway: f64,
     work_number: u64,
+    /// Whether the robot loop has said that the next work may have been begun before.
+    is_repeated: bool,
 }
 
 impl<B: AsyncBody> AsyncAdapter<B> {
@@ -55,6 +57,7 @@ impl<B: AsyncBody> AsyncAdapter<B> {
             surely_over: Time::ZERO,
             leeway: 0.0,
             work_number: 0,
+            is_repeated: false,
         };
         (adapter, tokio::spawn(motor.run()))
     }
@@ -110,12 +113,13 @@ impl<B: AsyncBody> Body for AsyncAdapter<B> {
 
     fn work(&mut self, task: &Task, stop: usize) {
         let (task, number) = (task.clone(), self.work_number);
+        let is_repeated = std::mem::take(&mut self.is_repeated);
         self.shared.lock().work = None;
         self.start(Command::Work(Box::new(Job {
             task,
             stop,
             number,
-            is_repeated: false,
+            is_repeated,
         })));
     }
 
@@ -203,6 +207,7 @@ impl<B: AsyncBody> Body for AsyncAdapter<B> {
     }
 
     fn notice(&mut self, notice: &Notice) {
+        self.is_repeated |= *notice == Notice::Repeated;
         self.body.notice(notice);
     }
 }

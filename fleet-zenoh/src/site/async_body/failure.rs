@@ -8,14 +8,14 @@ use fleet_core::Progress;
 /// Why an [`AsyncBody`](super::AsyncBody) could not drive, work or charge.
 ///
 /// `?` makes one from any error or text. The robot then tries a drive again for a minute, and lets work fail. But such an error
-/// does not say how far a pick or a drop has come, so the load counts as perhaps aboard until a person has looked. Return
-/// [`not_done`](Self::not_done) if you know that the load is as before. After a [dropped attempt](super::Job::is_repeated), any
-/// failure leaves the load in doubt.
+/// does not say how far the work has come, so the task waits until a person has looked. Return [`not_done`](Self::not_done) if
+/// you know that nothing was done: the task is then tried again, and fails with your text when no attempt is left. After this
+/// body's future for the same work was dropped, any failure leaves the work in doubt.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Failure(pub(super) Progress);
 
 impl Failure {
-    /// The work has failed, and has not changed the load.
+    /// The work has failed, and none of it was done.
     pub fn not_done(why: impl fmt::Display) -> Self {
         Failure(Progress::Failed(why.to_string()))
     }
@@ -25,7 +25,7 @@ impl Failure {
         Failure(Progress::Blocked(why.to_string()))
     }
 
-    /// It is of no use to try again, as with a place that the body's map lacks. The load has not changed.
+    /// It is of no use to try again, as with a place that the body's map lacks. None of the work was done.
     pub fn impossible(why: impl fmt::Display) -> Self {
         Failure(Progress::Impossible(why.to_string()))
     }

@@ -29,8 +29,10 @@ impl Job {
         self.task.action(self.stop)
     }
 
-    /// Returns whether an earlier future for this work was dropped, so that a part of the work may be done. A gripper should then
-    /// check whether it holds the load already.
+    /// Returns whether this robot or another may have begun this work before, so that a part of it may be done. A gripper should
+    /// then check whether it holds the load already.
+    ///
+    /// This is also true if an earlier robot had only set out for the stop, since the fleet cannot always tell.
     pub const fn is_repeated(&self) -> bool {
         self.is_repeated
     }

@@ -65,7 +65,7 @@ pub trait AsyncBody: Send + Sync + 'static {
     /// Drives to `to`, and returns when the body stands there.
     fn drive(&self, to: Point) -> impl Future<Output = Result<(), Failure>> + Send;
 
-    /// Does the work at a stop, where the body is already. The witnesses keep the first 512 bytes of the returned text as the
+    /// Does the work at a stop, where the body is already. The witnesses keep the returned text, of up to 512 bytes, as the
     /// result. Return an empty text if there is none.
     fn work(&self, job: Job) -> impl Future<Output = Result<String, Failure>> + Send;
 

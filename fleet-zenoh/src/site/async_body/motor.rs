@@ -1,5 +1,6 @@
 //! The task that runs the futures of an async body, one at a time, and drops them when it must.
 
+use std::collections::VecDeque;
 use std::future::poll_fn;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::pin::pin;
@@ -12,6 +13,9 @@ use tokio::time::{Instant, sleep_until};
 
 use super::{AsyncBody, Failure, Job};
 use crate::monotonic;
+
+/// A robot has far less interrupted work than this to return to.
+const DROPPED: usize = 16;
 
 #[derive(Clone, Debug)]
 pub(super) enum Command {
@@ -37,8 +41,8 @@ pub(super) struct State {
     /// The number of the latest work that has ended by itself, how it has ended, and its result.
     pub(super) work: Option<(u64, Outcome)>,
     pub(super) result: Option<String>,
-    /// The number of the work whose future was dropped, until work ends by itself.
-    dropped_work: Option<u64>,
+    /// The numbers of the work whose future was dropped and that has not ended by itself since, the latest last.
+    dropped_work: VecDeque<u64>,
     /// The body may move until then. This clock goes on while the machine sleeps, and Tokio's does not.
     pub(super) lease_end: Time,
     pub(super) clock: Box<dyn Fn() -> Time + Send>,
@@ -83,7 +87,7 @@ impl State {
             Some(command) if self.has_lease() => {
                 let mut command = command.clone();
                 if let Command::Work(job) = &mut command {
-                    job.is_repeated = self.dropped_work == Some(job.number);
+                    job.is_repeated |= self.dropped_work.contains(&job.number);
                 }
                 self.is_running = true;
                 Poll::Ready(Some(Step::Run(self.given, command)))
@@ -92,17 +96,25 @@ impl State {
         }
     }
 
+    /// Notes whether the future of the work with this `number` `is_dropped`. Returns whether an earlier one was.
+    fn note_end(&mut self, number: u64, is_dropped: bool) -> bool {
+        let was_dropped = self.dropped_work.contains(&number);
+        self.dropped_work.retain(|other| *other != number);
+        self.dropped_work.extend(is_dropped.then_some(number));
+        self.dropped_work
+            .drain(..self.dropped_work.len().saturating_sub(DROPPED));
+        was_dropped
+    }
+
     /// The future of the command with this `number` is gone. Without an `end`, it was dropped.
     fn conclude(&mut self, number: u64, command: &Command, end: Option<Result<String, Failure>>) {
         self.is_running = false;
         self.needs_halt |= !matches!(end, Some(Ok(_)));
-        if let Command::Work(job) = command {
-            self.dropped_work = end.is_none().then_some(job.number);
-        }
+        let was_dropped = matches!(command, Command::Work(job) if self.note_end(job.number, end.is_none()));
         let Some(mut end) = end else { return };
         // A halt may have come while the future was ending. The record keeps such work from being done twice.
         if let Command::Work(job) = command {
-            if job.is_repeated {
+            if was_dropped {
                 end = end.map_err(Failure::in_doubt);
             }
             let outcome = match &end {
@@ -134,7 +146,7 @@ impl Shared {
             end: Progress::Finished,
             work: None,
             result: None,
-            dropped_work: None,
+            dropped_work: VecDeque::new(),
             lease_end: Time::ZERO,
             clock: Box::new(monotonic()),
             is_closed: false,

@@ -97,6 +97,9 @@ impl Fleet {
     }
 
     /// Submits a task, and waits for its [end](Self::end).
+    ///
+    /// If the work fails in such a way that a person must look, this gives an error of the kind
+    /// [`NeedsPerson`](ErrorKind::NeedsPerson), with the reason. The task still exists, and `end` waits on for it.
     pub fn run(&self, task: Task) -> Request<TaskEnd> {
         self.end_after(task.id(), self.submit(task))
     }
@@ -124,7 +127,7 @@ impl Fleet {
         let fleet = self.clone();
         Request::new(async move {
             submitted.await?;
-            fleet.end(task).await
+            fleet.wait_for(task, true).await
         })
     }
 
@@ -137,9 +140,19 @@ impl Fleet {
     /// Waits until a task is done, has failed or is cancelled, and returns that with its results. Any node may have submitted
     /// it. A task that the witnesses do not know gives an error. Meanwhile, the [news](Self::news) says why the task waits.
     pub fn end(&self, task: TaskId) -> Request<TaskEnd> {
+        self.wait_for(task, false)
+    }
+
+    /// Waits for the end of a task. With `gives_up`, a task that needs a person gives an error.
+    fn wait_for(&self, task: TaskId, gives_up: bool) -> Request<TaskEnd> {
         let mut inquiry = Inquiry::new(task, self.board.clone());
         self.repeater.repeat(IfDropped::Ends, move |turn| {
-            inquiry.step(turn);
+            if let Some(why) = inquiry.step(turn).filter(|_| gives_up) {
+                return Some(Err(Error::new(
+                    ErrorKind::NeedsPerson,
+                    format_args!("{task} needs a person: {why}"),
+                )));
+            }
             let end = turn.node.ask_end(turn.now, task, turn.travel);
             end.map_err(|refusal| error::refused(&refusal)).transpose()
         })

@@ -28,22 +28,25 @@ impl Inquiry {
         }
     }
 
-    pub(super) fn step(&mut self, turn: &mut Turn<'_>) {
-        if turn.now < *self.next.get_or_insert(turn.now + PAUSE) || !self.board.has_readers() {
-            return;
+    /// Returns why the task waits, if the leader has just said that it needs a person.
+    pub(super) fn step(&mut self, turn: &mut Turn<'_>) -> Option<String> {
+        if turn.now < *self.next.get_or_insert(turn.now + PAUSE) {
+            return None;
         }
-        let Some(answer) = turn.node.ask_status(turn.now, self.task, turn.travel).transpose() else {
-            return;
-        };
+        let answer = turn
+            .node
+            .ask_status(turn.now, self.task, turn.travel)
+            .transpose()?;
         self.next = None;
         // The request for the end gets the same refusal, and reports it.
-        let why = answer.ok().and_then(|status| status.waiting);
-        if why != self.told {
-            if let Some(why) = &why {
+        let status = answer.ok()?;
+        if status.waiting != self.told && self.board.has_readers() {
+            if let Some(why) = &status.waiting {
                 let (task, why) = (self.task, names::readable(why));
                 self.board.publish(&News::Waits { task, why });
             }
-            self.told = why;
+            self.told.clone_from(&status.waiting);
         }
+        status.waiting.filter(|_| status.needs_person)
     }
 }

@@ -88,6 +88,10 @@ impl<B: Body> Body for OnMap<B> {
         state
     }
 
+    fn stops_by_itself(&self) -> bool {
+        self.body.stops_by_itself()
+    }
+
     fn obey(&mut self, mut command: BodyCommand<'_>) -> bool {
         let convert = |to: &mut Target| self.for_body(to.place).map(|place| to.place = place);
         let is_on_level = command.target_mut().is_none_or(|to| convert(to).is_some());

@@ -128,8 +128,7 @@ impl Horizon {
     }
 
     /// A task was submitted.
-    pub(crate) fn see_arrival(&mut self, record: &TaskRecord, cx: &Context<'_>) {
-        self.peers.note(record.task.priority(), cx.now.time);
+    pub(crate) fn see_arrival(&mut self, cx: &Context<'_>) {
         self.arrivals.note(cx.now.time, cx.config);
     }
 

@@ -159,7 +159,7 @@ impl Horizon {
         let stays =
             holder.is_some_and(|robot| work.market.needs_bids(task) || self.is_promised(task, robot, cx));
         TaskInPlan {
-            task: record.task.clone(),
+            task: work.facts.rest_of(record),
             standing: self.peers.standing(record, work.facts, cx),
             bound: !record.task.team().is_empty() && work.facts.is_bound(task),
             holder,

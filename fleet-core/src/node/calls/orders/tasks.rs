@@ -150,7 +150,7 @@ pub(super) fn not_changed(task: TaskId, error: ChangeError) -> Hitch {
 }
 
 pub(super) fn reopen(tasks: &[TaskId], effect: &mut Effect, turn: &mut Turn<'_>) -> Result<(), Hitch> {
-    // A robot that is silent and not yet lost has no stranded load, but will have one.
+    // A task with `retry` does not wait for its load. A robot that is silent and not yet lost will strand it.
     let loads = Vec::from_iter(
         turn.node
             .commitments()

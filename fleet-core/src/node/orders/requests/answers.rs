@@ -34,6 +34,8 @@ pub struct TaskStatus {
     pub robot: Option<RobotId>,
     /// If no robot works on the task, the [reason](crate::Waiting) as a sentence for people.
     pub waiting: Option<String>,
+    /// Whether the work has failed in such a way that the task waits for a person.
+    pub needs_person: bool,
 }
 
 /// A robot, as the leader sees it.

@@ -4,6 +4,7 @@
 //! commitment from a journal or from one witness may be out of date. So the robot neither changes nor follows it before
 //! a majority has answered.
 
+mod hand_over;
 mod outcome;
 mod witnesses;
 
@@ -59,6 +60,8 @@ struct Own {
     /// Whether it is over, and a majority knows.
     is_noted: bool,
     stage: Stage,
+    /// Whether this process has said that the body stops by itself.
+    has_watchdog: bool,
     /// Whether this process has made the commitment without a load, and the body has never begun any of its work.
     is_untouched: bool,
     /// Whether this process will not claim the task again.
@@ -91,6 +94,7 @@ impl Own {
             is_confirmed: false,
             is_noted: false,
             stage: Stage::Unknown,
+            has_watchdog: false,
             is_untouched: false,
             has_given_up: false,
             taken_since: None,
@@ -109,10 +113,12 @@ impl Own {
 
     /// Whether no process has ever begun any of its work.
     fn is_only_announced(&self) -> bool {
-        self.is_untouched && self.stage == Stage::NotBegun && self.commitment.stops_done() == 0
+        self.is_untouched
+            && self.stage == Stage::NotBegun
+            && self.commitment.stops_done() == self.commitment.first_stop
     }
 
-    /// Whether nobody knows if the load has changed, or if the team has begun.
+    /// Whether nobody knows if a pick, a drop or an action has happened, or if the team has begun.
     fn is_in_doubt(&self) -> bool {
         self.stage == Stage::Unknown && self.would_be_in_doubt()
     }
@@ -121,7 +127,7 @@ impl Own {
     fn would_be_in_doubt(&self) -> bool {
         let commitment = &self.commitment;
         let has_team = self.task.as_ref().is_some_and(|task| !task.team().is_empty());
-        !commitment.is_certain() || (has_team && commitment.stops_done() == 0)
+        self.has_open_effect() || (has_team && commitment.stops_done() == 0)
     }
 
     fn may_go_on(&self) -> bool {
@@ -263,9 +269,11 @@ impl Commitments {
         cx: &mut Context<'_>,
         change: impl FnOnce(&mut WorkReport),
     ) {
-        let commitment = &mut self.own[index].commitment;
-        let mut report = commitment.report.clone();
+        let own = &mut self.own[index];
+        let mut report = own.commitment.report.clone();
         change(&mut report);
+        report.bars &= !own.can_hand_over(&report);
+        let commitment = &mut own.commitment;
         if report == commitment.report {
             return;
         }
@@ -291,6 +299,7 @@ impl Commitments {
             seen: (cx.now.utc, here),
             is_released: false,
             is_cleared: false,
+            first_stop: 0,
         };
         // Within one reading of the calendar, a commitment can end and the next one begin.
         self.own.retain(|own| own.commitment.key != commitment.key);
@@ -332,13 +341,17 @@ impl Commitments {
     ) -> bool {
         let task = held.task();
         let is_exclusive = task.assurance() == Assurance::Exclusive;
-        let bars = is_exclusive && (task.on_loss() == OnLoss::Ask || !stops_by_itself);
+        let (stops_done, is_needed) = (held.finished(), Commitment::is_needed_for(task));
+        // Each change lifts the bar again as far as another robot could go on.
+        let bars = is_exclusive && (task.on_loss() != OnLoss::Retry || !stops_by_itself);
         let index = match self.held(task.id()) {
             Some(index) => index,
-            None if !bars && !task.has_load() => return true,
+            None if !is_needed && (stops_by_itself || !is_exclusive) => return true,
             None => {
                 let is_shared = !quorum.is_majority(|node| self.earlier.contains(&node));
                 let index = self.add(Some(task.id()), is_shared, here, cx);
+                let commitment = &mut self.own[index].commitment;
+                (commitment.first_stop, commitment.report.stops_done) = (stops_done, stops_done);
                 if Commitment::is_unloading(task) {
                     self.take_over_load(index, task.id(), here, cx);
                 }
@@ -346,11 +359,10 @@ impl Commitments {
             }
         };
         let own = &mut self.own[index];
-        (own.is_held, own.task) = (true, Some(task.clone()));
+        (own.is_held, own.task, own.has_watchdog) = (true, Some(task.clone()), stops_by_itself);
         if own.commitment.report.work.is_none() {
             own.stage = Stage::NotBegun;
         }
-        let stops_done = held.stops_done().unwrap_or(0);
         self.change(index, here, cx, |report| {
             (report.epoch, report.stops_done, report.left) = (held.epoch(), stops_done, None);
             report.work = task.stops().get(stops_done as usize).map(|stop| stop.load);
@@ -393,16 +405,17 @@ impl Commitments {
         untouched
     }
 
-    /// Whether the body has begun to pick up or to put down for `task`, and the end of that work is not reported.
-    pub(super) fn is_loading(&self, task: TaskId) -> bool {
-        self.loading(task).is_some()
+    /// If the body has begun a pick, a drop or an action for `task` and has not reported its end, the epoch and the stop.
+    pub(super) fn open_stop(&self, task: TaskId) -> Option<(Epoch, u32)> {
+        let report = &self.own[self.open(task)?].commitment.report;
+        Some((report.epoch, report.stops_done))
     }
 
-    fn loading(&self, task: TaskId) -> Option<usize> {
+    fn open(&self, task: TaskId) -> Option<usize> {
         self.own.iter().position(|own| {
             // The robot may have the task again, after people have cleared what its earlier attempt left.
             let is_open = own.stage == Stage::Begun && !own.commitment.is_cleared;
-            own.commitment.task() == Some(task) && is_open && !own.commitment.is_certain()
+            own.commitment.task() == Some(task) && is_open && own.has_open_effect()
         })
     }
 
@@ -413,7 +426,7 @@ impl Commitments {
         here: Place,
         cx: &mut Context<'_>,
     ) -> Option<(Arc<Task>, Epoch)> {
-        let index = self.held(task).or_else(|| self.loading(task))?;
+        let index = self.held(task).or_else(|| self.open(task))?;
         self.end_work(index, here, cx)
     }
 
@@ -473,7 +486,7 @@ impl Commitments {
             why => why,
         };
         self.change(index, here, cx, |report| {
-            // A body that says that its work has failed has not changed its load.
+            // A body that says that its work has failed has done none of it.
             if !has_acted || has_failed {
                 report.work = None;
             }

@@ -1,25 +1,28 @@
 //! Work that the robot has left open, and whose end its body knows.
 
-use alloc::string::ToString;
+use alloc::format;
+use alloc::string::{String, ToString};
 use alloc::sync::Arc;
 
-use super::{Commitments, Own, Stage};
+use super::{Commitments, IN_DOUBT, Own, Stage};
 use crate::context::Context;
 use crate::epoch::Epoch;
 use crate::ids::TaskId;
-use crate::ledger::Outcome;
+use crate::ledger::{Commitment, Outcome};
+use crate::limits::shortened_to;
 use crate::message::{Forfeit, News};
 use crate::place::Place;
 use crate::task::Task;
 
 /// The witnesses store this reason. So no later process takes the record of other work for proof that this did not happen.
 const FORGOTTEN: &str = "its body has forgotten how the work at a stop has ended";
+/// The same holds for a reason that begins with this.
+const FOR_GOOD: &str = "in doubt: ";
 
 impl Own {
     /// The number of the open work, if the body may still tell its end.
     fn unsettled(&self) -> Option<u64> {
-        let is_forgotten =
-            matches!(&self.commitment.report.left, Some(News::Failed(why)) if why == FORGOTTEN);
+        let is_forgotten = matches!(&self.commitment.report.left, Some(News::Failed(why)) if why == FORGOTTEN || why.starts_with(FOR_GOOD));
         let is_left = !self.is_held && self.is_confirmed && self.stage != Stage::NotBegun;
         if !is_left || is_forgotten {
             return None;
@@ -29,6 +32,11 @@ impl Own {
 }
 
 impl Commitments {
+    /// The `reason` for a doubt that only a person can settle, whatever the body remembers.
+    pub(in crate::node::robot) fn for_good(reason: &str) -> String {
+        shortened_to(format!("{FOR_GOOD}{reason}"), Commitment::REASON)
+    }
+
     /// The number of the work that is announced for a task that the robot claims.
     pub(in crate::node::robot) fn work_of(&self, task: TaskId) -> Option<u64> {
         self.own[self.held(task)?].commitment.open_work()
@@ -50,11 +58,14 @@ impl Commitments {
         let own = &mut self.own[index];
         let goes_on = own.is_in_doubt();
         let finished = match outcome {
-            // Work that changes no load can be done again.
-            Outcome::Unknown if own.commitment.is_certain() => return None,
+            // Work without a load or an action can be done again.
+            Outcome::Unknown if !own.has_open_effect() => return None,
             Outcome::Unknown => {
                 own.stage = Stage::Unknown;
-                let why = News::Failed(FORGOTTEN.to_string());
+                let why = News::Failed(match &own.commitment.report.left {
+                    Some(News::Failed(reason)) if reason != IN_DOUBT => Commitments::for_good(reason),
+                    _ => FORGOTTEN.to_string(),
+                });
                 self.change(index, here, cx, |report| report.left = Some(why));
                 return None;
             }

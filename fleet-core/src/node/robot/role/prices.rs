@@ -56,7 +56,7 @@ impl RobotRole {
             return Err(Decline::Needs(need.clone()));
         }
         self.work.replan(cx);
-        let job = price::job_of(self.work.new_key(), task, standing, &self.work, cx);
+        let job = price::job_of(self.work.new_key(), (task, 0), standing, &self.work, cx);
         let situation = Situation::new(&self.work, &self.service, cx);
         price::of_task(task, job.as_ref(), situation, &mut cx.travel)
     }

@@ -26,6 +26,19 @@ impl RobotRole {
         (before != self.reported_overdue).then_some(ProgressMessage::Overdue { beat, overrun })
     }
 
+    pub(crate) fn has_open_effect(&self, task: TaskId) -> bool {
+        self.work.commitments().has_open_effect(task)
+    }
+
+    pub(crate) fn is_repeated(&self, task: TaskId) -> bool {
+        self.work.tasks().get(task).is_some_and(|held| held.is_repeated())
+    }
+
+    #[cfg(feature = "sim")]
+    pub(crate) fn urgency_of(&self, task: TaskId) -> Option<crate::standing::Urgency> {
+        self.work.plan().urgency_of(task)
+    }
+
     pub(crate) const fn note_unseen_motion(&mut self) {
         self.work.note_unseen_motion();
     }

@@ -41,25 +41,37 @@ impl Work {
         self.progress.overrun(self.motion.at_work().is_some(), now)
     }
 
-    /// Whether the robot is overdue for so long that it leaves `task` to others.
-    pub(in super::super) fn is_overdue_for(&self, task: &Task, now: Time) -> bool {
-        self.overrun(now)
-            .is_some_and(|overrun| overrun.holds_up(task, self.priority_of(task), self.interruptible_work()))
+    /// Whether the robot stands still with a begun task that people have paused. Nobody knows for how long.
+    fn is_paused(&self) -> bool {
+        let next = self.plan.next_task().and_then(|task| self.tasks.get(task));
+        next.is_some_and(|held| held.has_begun() && held.order().paused)
     }
 
-    /// Gives back the tasks that have waited long enough behind the task in hand, the most urgent first.
+    /// Whether the robot leaves `task` to others, because it is overdue for too long or stands still with a paused task.
+    pub(in super::super) fn is_overdue_for(&self, task: &Task, now: Time) -> bool {
+        let holds_up =
+            |overrun: Overrun| overrun.holds_up(task, self.priority_of(task), self.interruptible_work());
+        (self.is_paused() && task.robot().is_none()) || self.overrun(now).is_some_and(holds_up)
+    }
+
+    /// Gives back the tasks that wait behind a paused task, or have waited long enough behind the task in hand. The most
+    /// urgent go first.
     pub(in super::super) fn give_back_if_overdue(&mut self, cx: &mut Context<'_>) {
-        let Some(overrun) = self.overrun(cx.now.time) else {
+        let (overrun, is_paused) = (self.overrun(cx.now.time), self.is_paused());
+        if overrun.is_none() && !is_paused {
             return;
-        };
+        }
         let waits = |held: &Held| {
+            let task = held.task();
             let is_queued = !held.has_begun() && self.motion.task() != Some(held.id());
-            let is_due = !held.task().is_for_later(cx.now.utc + overrun.by());
             let goes_first = self.plan.next_task() == Some(held.id());
+            let has_waited = |overrun: Overrun| {
+                !task.is_for_later(cx.now.utc + overrun.by())
+                    && overrun.rules_out(task, self.priority_of(task))
+            };
             is_queued
-                && is_due
                 && !goes_first
-                && overrun.rules_out(held.task(), self.priority_of(held.task()))
+                && ((is_paused && task.robot().is_none()) || overrun.is_some_and(has_waited))
         };
         let mut tasks = self.tasks.select(waits);
         tasks.order_by_key(|task| Reverse(self.tasks.get(*task).map(|held| self.priority_of(held.task()))));

@@ -1,8 +1,9 @@
 //! What follows when the body reports on its task.
 
-use alloc::string::String;
+use alloc::string::{String, ToString};
 use alloc::sync::Arc;
 
+use super::super::commitments::Commitments;
 use super::super::report::{Report, ReportError, shortened};
 use super::super::tasks::Held;
 use super::super::team::Meeting;
@@ -11,6 +12,7 @@ use crate::context::Context;
 use crate::epoch::Epoch;
 use crate::ids::TaskId;
 use crate::ledger::Outcome;
+use crate::limits::RESULT_BYTES;
 use crate::message::{Forfeit, News};
 use crate::output::StopReason;
 use crate::stop_result::StopResult;
@@ -25,11 +27,20 @@ impl Work {
     ) -> Result<Reported, ReportError> {
         let is_owned = self.tasks.owned(task, cx.now.time).is_some();
         let is_at_work = is_owned && self.motion.check(task, true).is_ok();
-        if matches!(report, Report::StopDone | Report::StopDoneWith(_))
-            && !is_at_work
-            && self.commitments.is_loading(task)
-        {
-            return Ok(self.end_stop_late(task, cx));
+        let late = self.commitments.open_stop(task).filter(|_| !is_at_work);
+        match (&report, late) {
+            (Report::StopDoneWith(text), _)
+                if text.len() > RESULT_BYTES && (is_at_work || late.is_some()) =>
+            {
+                return Err(self.refuse_result(task, text.len(), cx));
+            }
+            (Report::StopDoneWith(text), Some((epoch, stop))) => {
+                self.news
+                    .add_result(&StopResult::new(task, stop as usize, epoch, text.clone()));
+                return Ok(self.end_stop_late(task, cx));
+            }
+            (Report::StopDone, Some(_)) => return Ok(self.end_stop_late(task, cx)),
+            _ => {}
         }
         is_owned.then_some(()).ok_or(ReportError::NotOwned)?;
         match report {
@@ -42,6 +53,10 @@ impl Work {
             }
             Report::Failed(reason) => self.finish(task, News::Failed(shortened(reason)), cx),
             Report::GiveBack => self.give_up(task, Forfeit::Application, cx),
+            Report::InDoubt(reason) => {
+                self.note_doubt(task, reason, cx);
+                self.give_up(task, Forfeit::Application, cx);
+            }
         }
         Ok(Reported::Accepted)
     }
@@ -80,6 +95,7 @@ impl Work {
         if !is_stored && stops_by_itself.is_some() {
             return Err(ReportError::NotCommitted);
         }
+        let stop = held.finished();
         self.commitments.begin(task);
         self.motion.begin_work(cx.now.utc);
         let first = self.tasks.begin(task);
@@ -91,7 +107,12 @@ impl Work {
             self.put_first(task, cx);
         }
         if let Some(epoch) = first {
-            self.send_news(task, epoch, News::Started, cx);
+            let news = if stop == 0 {
+                News::Started
+            } else {
+                News::Progress(stop)
+            };
+            self.send_news(task, epoch, news, cx);
         }
         Ok(Reported::Accepted)
     }
@@ -99,10 +120,42 @@ impl Work {
     fn keep_result(&mut self, task: TaskId, text: String) -> Result<(), ReportError> {
         self.motion.check(task, true)?;
         let held = self.tasks.get(task).ok_or(ReportError::NotOwned)?;
-        let stop = held.stops_done().unwrap_or(0) as usize;
+        let stop = held.finished() as usize;
         self.news
             .add_result(&StopResult::new(task, stop, held.epoch(), text));
         Ok(())
+    }
+
+    /// Stores why nobody knows how the work in hand has ended, so that the task waits for a person.
+    fn note_doubt(&mut self, task: TaskId, reason: String, cx: &mut Context<'_>) {
+        let here = self.robot.pose().place;
+        if let Some(held) = self.tasks.get(task)
+            && held.task().is_done_once()
+            && self.motion.check(task, true).is_ok()
+        {
+            // Even work without a load or an action keeps other robots away now.
+            self.commitments
+                .commit(held, false, (here, self.tasks.quorum()), cx);
+            self.commitments.begin(task);
+        }
+        self.commitments.note_failure(task, reason, here, cx);
+    }
+
+    /// A part of a result would mislead, so the stop fails. Its work is done, and must not be taken for work that did not happen.
+    fn refuse_result(&mut self, task: TaskId, bytes: usize, cx: &mut Context<'_>) -> ReportError {
+        let error = ReportError::LongResult(bytes);
+        let is_done_once = self
+            .tasks
+            .get(task)
+            .is_some_and(|held| held.task().is_done_once());
+        if is_done_once || self.commitments.open_stop(task).is_some() {
+            self.note_doubt(task, Commitments::for_good(&error.to_string()), cx);
+            self.give_up(task, Forfeit::Application, cx);
+        } else {
+            self.motion.stop(task, StopReason::Lost(Forfeit::Application), cx);
+            self.finish(task, News::Failed(error.to_string()), cx);
+        }
+        error
     }
 
     fn end_stop(&mut self, task: TaskId, cx: &mut Context<'_>) -> Result<(), ReportError> {
@@ -127,7 +180,7 @@ impl Work {
         Ok(())
     }
 
-    /// The body has picked up or put down just as it was stopped. That is a fact, whoever owns the task by now.
+    /// The body has finished a pick, a drop or an action just as it was stopped. That is a fact, whoever owns the task by now.
     fn end_stop_late(&mut self, task: TaskId, cx: &mut Context<'_>) -> Reported {
         self.drop_task(task, StopReason::Later, cx);
         let finished = self.commitments.end_stop(task, self.robot.pose().place, cx);

@@ -1,6 +1,7 @@
-//! Going on with a task that the robot has begun and lost, from the stop that it had reached.
+//! Going on with a task from the stop that this robot or another one had reached.
 //!
-//! No coordinator takes part: the robot claims the task under a new epoch, as it does where robots choose.
+//! If the robot has committed to the task, no coordinator takes part: the robot claims it under a new epoch, as it does where
+//! robots choose.
 
 use alloc::sync::Arc;
 
@@ -69,6 +70,41 @@ impl Work {
 
     pub(in super::super) fn try_again(&mut self) {
         self.commitments.try_again();
+    }
+
+    /// A witness says that this many stops of a claimed task are finished. The offer of the task may have said less.
+    pub(super) fn skip_finished_stops(&mut self, task: TaskId, stops_done: u32, cx: &mut Context<'_>) {
+        let has_owned = self.tasks.has_owned(task, cx.now.time);
+        let Some(held) = self
+            .tasks
+            .get(task)
+            .filter(|held| !(has_owned && held.has_begun()))
+        else {
+            return;
+        };
+        let (first_stop, has_begun) = (held.task().first_stop_after(stops_done), held.has_begun());
+        let skipped = first_stop.saturating_sub(held.finished());
+        // Once the robot owns the task, the witness may mean the work that this robot has announced.
+        if !has_owned || skipped > 0 {
+            self.tasks.note_attempt(task, stops_done);
+        }
+        if skipped == 0 {
+            return;
+        }
+        if has_begun {
+            // Another robot has gone on meanwhile, so this one must bid for the rest like any other.
+            self.commitments.release(task, cx);
+            return self.forfeit(task, Forfeit::Forgotten, cx);
+        }
+        if self.motion.task() == Some(task) {
+            self.turn_away(StopReason::Later, cx);
+        }
+        self.tasks.skip_to(task, first_stop);
+        self.replan(cx);
+        match self.plan.take_out_to_shorten(task, skipped, cx) {
+            Some(job) => self.put_back_or_forfeit(&job, cx),
+            None => self.forfeit(task, Forfeit::Unreachable, cx),
+        }
     }
 
     fn resume(&mut self, service: &Service, cx: &mut Context<'_>) {

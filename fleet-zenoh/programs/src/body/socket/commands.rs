@@ -21,6 +21,8 @@ pub(super) struct WorkAt {
     pub(super) task: TaskId,
     pub(super) stop: usize,
     pub(super) changes_load: bool,
+    /// Whether the work must not be repeated if it may have happened.
+    pub(super) has_effect: bool,
 }
 
 /// What the robot's loop allows: `left`, from the moment at which the body sent the state line `seq`.
@@ -248,7 +250,7 @@ impl Commands {
             is_wanted,
             ..
         }) = self.open.take()
-            && stop.changes_load
+            && stop.has_effect
         {
             let why = "the body was lost in the middle of its work".to_owned();
             self.remember(stop, Outcome::Unknown(why), is_wanted);
@@ -341,6 +343,7 @@ mod tests {
         task: TaskId::from_u128(1),
         stop: 0,
         changes_load: true,
+        has_effect: true,
     };
 
     fn permit(seq: u64) -> Option<Permit> {
@@ -406,6 +409,7 @@ mod tests {
             Commands::new(false),
             WorkAt {
                 changes_load: false,
+                has_effect: false,
                 ..PICK
             },
         );

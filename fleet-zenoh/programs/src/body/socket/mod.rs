@@ -515,6 +515,7 @@ impl Body for Socket {
             task: task.id(),
             stop: number,
             changes_load: stop.load != Load::ZERO,
+            has_effect: task.has_effect_at(number),
         });
         self.order(vec![Act::Work(work)], at, now);
     }

@@ -2,7 +2,7 @@
 //!
 //! One thread adds entries. Any thread reads, and none holds the lock while it waits for the disk.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, HashSet, VecDeque};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
@@ -151,6 +151,20 @@ impl Log {
 
     fn state(&self) -> MutexGuard<'_, State> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Those of the `tasks`, by their names, of which an event says that they are done. It reads no file.
+    pub(super) fn done_among(&self, tasks: &HashSet<String>) -> HashSet<String> {
+        let recent = self.find_recent(|event| event.what == segment::DONE && tasks.contains(&event.task));
+        let segments = self.state().segments.clone();
+        let is_archived = |task: &&String| {
+            let hash = segment::hash_of_done(task);
+            segments
+                .iter()
+                .any(|segment| segment.index.spans(hash).next().is_some())
+        };
+        let recent = recent.iter().map(|event| &event.task);
+        recent.chain(tasks.iter().filter(is_archived)).cloned().collect()
     }
 
     /// The cursor before the oldest entry.

@@ -24,36 +24,9 @@ const ASYNC_EXAMPLE: &str = include_str!("../../../../examples/inspector/main.rs
 fn an_example() {
     let arguments = Vec::from_iter(std::env::var("EXAMPLE").unwrap().lines().map(str::to_owned));
     match &arguments[..] {
-        [file, flag] if flag == "--default-body" => run_with_defaults(file),
         [file] => with_tokio::run(file).unwrap(),
         all => plain::run(all).unwrap(),
     }
-}
-
-/// A body that does not say whether it stops by itself.
-struct Statue;
-
-impl Body for Statue {
-    fn drive(&mut self, _to: Place) {}
-
-    fn work(&mut self, _task: &Task, _stop: usize) {}
-
-    fn halt(&mut self) {}
-
-    fn look(&mut self, _now: Time) -> Progress {
-        Progress::Finished
-    }
-
-    fn pose(&self) -> Pose {
-        Place::at(0.0, 0.0).into()
-    }
-}
-
-fn run_with_defaults(file: &str) {
-    site::log_to_stderr();
-    let (settings, stop) = (Settings::read(file).unwrap(), site::stop_on_signal().unwrap());
-    let joiner = Joiner::new(&settings, &RobotMap::open(&settings).unwrap()).unwrap();
-    joiner.start(|| Statue, &stop).unwrap().run(&stop).unwrap();
 }
 
 fn start(site: &Site, k: usize, arguments: &[String]) -> Process {
@@ -109,14 +82,6 @@ fn the_example_with_tokio_awaits_tasks_and_hears_the_others() {
             .into_iter()
             .find(|name| site.said(name).contains("\"hello\""))
     });
-}
-
-#[test]
-fn a_body_that_says_nothing_of_a_watchdog_is_warned() {
-    let site = Site::new("alone-watchdog", 1, false, "");
-    let file = site.file("r1", "toml").display().to_string();
-    let _robot = start(&site, 1, &[file, "--default-body".into()]);
-    site.until_says("r1", "implement `stops_by_itself`");
 }
 
 #[test]

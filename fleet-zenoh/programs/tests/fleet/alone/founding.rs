@@ -126,8 +126,7 @@ fn a_fleet_is_recovered_when_two_witnesses_never_return() {
         &FOUNDED.replace(" }", ", among = ['r4', 'r5'] }"),
     );
     let mut running = found(&site, &[1, 2, 3, 4, 5]);
-    let refusal =
-        |arguments: &[&str]| err(&site.command("fleetctl", "anna").args(arguments).output().unwrap());
+    let refusal = |arguments: &[&str]| err(&site.try_ctl(arguments, ""));
     let said = refusal(&["found"]);
     assert!(said.contains("the fleet exists already"), "{said}");
     let said = refusal(&["recover", "--from", "r3"]);

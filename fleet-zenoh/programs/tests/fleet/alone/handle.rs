@@ -23,6 +23,10 @@ const MOMENT: Duration = Duration::from_millis(300);
 struct Cart(Place);
 
 impl Body for Cart {
+    fn stops_by_itself(&self) -> bool {
+        true
+    }
+
     fn drive(&mut self, to: Place) {
         self.0 = to;
     }

@@ -142,11 +142,17 @@ impl Site {
         });
     }
 
+    /// Runs `fleetctl` once, with enough time for a busy machine.
+    fn try_ctl(&self, arguments: &[&str], input: &str) -> Output {
+        let mut command = self.command("fleetctl", "anna");
+        fed(command.args(["--timeout", "20"]).args(arguments), input)
+    }
+
     /// Repeats a command of `fleetctl` until it succeeds.
     #[track_caller]
     fn ctl(&self, arguments: &[&str], input: &str) -> Output {
         until_ok(arguments[0], || {
-            let output = fed(self.command("fleetctl", "anna").args(arguments), input);
+            let output = self.try_ctl(arguments, input);
             let why = err(&output);
             Some(output).filter(|output| output.status.success()).ok_or(why)
         })

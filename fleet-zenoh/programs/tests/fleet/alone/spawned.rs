@@ -117,6 +117,69 @@ fn robots_that_find_the_same_thing_share_one_task_and_hear_why_another_waits() {
     assert_eq!(error.kind(), ErrorKind::Stopped);
 }
 
+/// It has no watchdog, and each task's name says how its work ends.
+struct Scanner;
+
+impl AsyncBody for Scanner {
+    const STOPS_BY_ITSELF: bool = false;
+
+    async fn drive(&self, _: Point) -> Result<(), Failure> {
+        Ok(())
+    }
+
+    async fn work(&self, job: Job) -> Result<String, Failure> {
+        match job.task().name().unwrap() {
+            "empty" => Err(Failure::not_done("the bin is empty")),
+            "broken" => Err("the gripper is gone")?,
+            "long" => Ok("SN-000150,".repeat(60)),
+            "slow" if !job.is_repeated() => std::future::pending().await,
+            name => Ok(name.into()),
+        }
+    }
+
+    async fn halt(&self) {}
+
+    fn pose(&self) -> Pose {
+        Place::at(0.0, 0.0).into()
+    }
+}
+
+#[test]
+fn whoever_runs_a_task_learns_how_its_work_has_ended() {
+    let (site, runtime) = (Site::new("alone-ends", 1, false, ""), runtime());
+    let joiner = Joiner::read(site.file("r1", "toml"), "r1").unwrap();
+    let robot = runtime.block_on(joiner.spawn(Scanner)).unwrap();
+    let task = |name: &str| NewTask::at(0.0, 0.0).named(name);
+    let run = |name| robot.run(task(name).build().unwrap()).wait(LONG);
+    assert_eq!(run("scan").unwrap().results[0].text(), "scan");
+    let end = run("empty").unwrap().phase;
+    assert!(
+        matches!(&end, Phase::Failed(why) if why.contains("the bin is empty")),
+        "{end:?}"
+    );
+
+    // Interrupted work is repeated, and the body is told so.
+    let slow = task("slow")
+        .priority(Priority::Low)
+        .lasting(Duration::from_secs(600));
+    let slow = slow.build().unwrap().interruptible(1).unwrap();
+    let id = slow.id();
+    robot.submit(slow).wait(LONG).unwrap();
+    until("the slow task runs", || {
+        matches!(robot.status(id).wait(LONG).unwrap().phase, Phase::Running(_)).then_some(())
+    });
+    let urgent = task("urgent").priority(Priority::Critical).build().unwrap();
+    assert_eq!(robot.run(urgent).wait(LONG).unwrap().phase, Phase::Done);
+    assert_eq!(robot.end(id).wait(LONG).unwrap().results[0].text(), "slow");
+
+    for (name, reason) in [("broken", "the gripper is gone"), ("long", "600 bytes")] {
+        let error = run(name).unwrap_err();
+        assert_eq!(error.kind(), ErrorKind::NeedsPerson);
+        assert!(error.to_string().contains(reason), "{error}");
+        robot.cancel(task(name).build().unwrap().id()).wait(LONG).unwrap();
+    }
+}
+
 #[test]
 fn a_halt_and_a_lost_majority_end_the_running_future_and_are_news() {
     let site = Site::new("alone-news", 4, false, "");
