@@ -121,6 +121,8 @@ static inline bool fleet_body_failed(fleet_body *b, const fleet_state *state, co
 static inline bool fleet_body_stopped(fleet_body *b, const fleet_state *state);
 /* The same, for a drive that has something in its way. Any other command fails. */
 static inline bool fleet_body_blocked(fleet_body *b, const fleet_state *state, const char *why);
+/* The same, for work of which nothing was done. The task is then tried again, where a failed action would wait for a person. */
+static inline bool fleet_body_not_done(fleet_body *b, const fleet_state *state, const char *why);
 /* A parameter of the command's action, or NULL. What is no text comes as JSON, such as 2.5. */
 static inline const char *fleet_body_parameter(const fleet_body *b, const char *name);
 /* A parameter of the fleet, or NULL. It stays valid until the next FLEET_CONFIGURE. What is no text comes as JSON. */
@@ -783,6 +785,9 @@ static inline bool fleet_body_stopped(fleet_body *b, const fleet_state *state) {
 static inline bool fleet_body_blocked(fleet_body *b, const fleet_state *state, const char *why) {
     const char *field = b->command.kind == FLEET_DRIVE ? ",\"blocked\":true,\"why\":" : ",\"why\":";
     return fb_end(b, state, "failed", field, why && *why ? why : "something is in the way");
+}
+static inline bool fleet_body_not_done(fleet_body *b, const fleet_state *state, const char *why) {
+    return fb_end(b, state, "failed", ",\"not_done\":true,\"why\":", why ? why : "the body gave no reason");
 }
 static inline size_t fleet_body_points(const fleet_body *b) { return b->busy ? b->point_count : 0; }
 static inline const fleet_point *fleet_body_point(const fleet_body *b, size_t index) {

@@ -51,7 +51,7 @@ else:
 
     def __getattr__(name):
         of_handlers = ("Blocked", "Charge", "Command", "Drive", "Enter", "Point", "Settings", "Stopped", "Welcome", "Work")
-        if name not in ("ProgramError", "Robot", *of_handlers):
+        if name not in ("NotDone", "ProgramError", "Robot", *of_handlers):
             raise AttributeError(f"module 'fleet' has no attribute '{name}'")
         return getattr(importlib.import_module("fleet_robot"), name)
 

@@ -207,6 +207,12 @@ static void only_a_drive_is_blocked(void) {
     CHECK(fleet_body_blocked(body, &state, NULL));
     ANSWER("{'id':1,'is':'failed','why':'something is in the way'}");
 }
+static void work_says_that_nothing_was_done(void) {
+    work("'load':[]");
+    NEXT(FLEET_COMMAND);
+    CHECK(fleet_body_not_done(body, &state, "the bin is empty"));
+    ANSWER("{'id':1,'is':'failed','not_done':true,'why':'the bin is empty'}");
+}
 static void a_welcome_has_the_settings(void) {
     const fleet_settings *s = fleet_body_settings(body);
     SAME(s->robot, "g1-7");
@@ -687,6 +693,7 @@ int main(int argc, char **argv) {
     RUN(no_point_follows_a_wrong_line);
     RUN(a_drive_has_limits);
     RUN(only_a_drive_is_blocked);
+    RUN(work_says_that_nothing_was_done);
     RUN(configure_replaces_the_settings);
     RUN(time_counts_from_the_state_line);
     RUN(a_later_continue_revives_nothing);

@@ -1,6 +1,6 @@
 """A robot of a fleet, written in Python. `fleet` has the same names. Needs Python 3.8, and only its standard library."""
 
-from .commands import Blocked, Charge, Command, Drive, Enter, Settings, Stopped, Welcome, Work
+from .commands import Blocked, Charge, Command, Drive, Enter, NotDone, Settings, Stopped, Welcome, Work
 from .program import ProgramError
 from .robot import Robot
 from .way import Point
@@ -11,6 +11,7 @@ __all__ = [
     "Command",
     "Drive",
     "Enter",
+    "NotDone",
     "Point",
     "ProgramError",
     "Robot",

@@ -30,6 +30,10 @@ class Blocked(Exception):
     """Raise this in a drive when something is in the way, with words for people. The robot keeps its task and its load."""
 
 
+class NotDone(Exception):
+    """Raise this in work of which nothing was done, with words for people. The task is then tried again."""
+
+
 class Permit:
     """What `permit` returns. To await it is allowed, and does nothing."""
 

@@ -14,7 +14,7 @@ from collections import deque
 from typing import Any, Awaitable, Callable, Generator
 
 from .cleanup import is_cleaning_up, read_ahead, warm_up
-from .commands import TICK, Blocked, Command, Drive, Json, Settings, Validity, Work, now
+from .commands import TICK, Blocked, Command, Drive, Json, NotDone, Settings, Validity, Work, now
 
 log = logging.getLogger("fleet")
 
@@ -159,6 +159,8 @@ class Run:
             self.handlers.halt()
         if obstacle := self.obstacle():
             log.info("%s is blocked: %s", self.command, obstacle)
+        elif isinstance(self.error, NotDone):
+            log.info("%s was not done: %s", self.command, describe(self.error))
         elif self.error is not None and not (self.late and isinstance(self.error, asyncio.CancelledError)):
             log.error("the handler of %s has raised an exception", self.command, exc_info=self.error)
 
@@ -179,6 +181,8 @@ class Run:
             return {"is": self.validity.end}
         if obstacle := self.obstacle():
             return {"is": "failed", "blocked": True, "why": obstacle}
+        if is_work and isinstance(self.error, NotDone):
+            return {"is": "failed", "not_done": True, "why": describe(self.error)}
         return {"is": "failed", "why": describe(self.error)}
 
     def run(self) -> None:

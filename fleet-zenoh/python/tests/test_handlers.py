@@ -332,6 +332,17 @@ class Blocked(Case):
         self.assertIn("Traceback", self.logged())
 
 
+class NotDone(Case):
+    def test_work_says_that_nothing_was_done(self):
+        @self.robot.work
+        def work(job):
+            raise fleet.NotDone("the bin is empty")
+
+        self.start()
+        self.assertEqual(self.ask("work"), {"is": "failed", "not_done": True, "why": "NotDone: the bin is empty"})
+        self.assertEqual(self.logged(), "")
+
+
 FROZEN = """
 import asyncio, os, signal, sys, time, fleet
 robot = fleet.Robot("r", stops_itself=True)

@@ -127,6 +127,11 @@ impl Worker {
         }
     }
 
+    /// Returns whether the robot has refused the latest work, and so has done none of it.
+    pub fn has_refused(&self) -> bool {
+        matches!(&self.0, Server::Action(action) if matches!(action.progress(), GoalProgress::Refused))
+    }
+
     /// Returns how the work gets on, and asks again what was not answered.
     pub fn look(&mut self, now: Instant) -> Work {
         let action = match &mut self.0 {

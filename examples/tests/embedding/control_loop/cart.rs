@@ -32,10 +32,6 @@ impl Cart {
 }
 
 impl Body for Cart {
-    fn stops_by_itself(&self) -> bool {
-        true
-    }
-
     fn pose(&self) -> Pose {
         Place::at(self.x, 0.0).into()
     }

@@ -149,6 +149,7 @@ impl Vehicle {
             Err(Problem::Setback(reason)) => self.suffer(reason),
             Err(Problem::Blocked(reason)) => self.give(Command::End(Progress::Blocked(reason))),
             Err(Problem::Failure(reason)) => self.give(Command::End(Progress::Failed(reason))),
+            Err(Problem::Doubt(reason)) => self.give(Command::End(Progress::InDoubt(reason))),
         }
         Progress::Busy
     }
@@ -208,9 +209,14 @@ impl Vehicle {
                     && work.is_released
                     && listed_work(state).is_some() =>
             {
-                return Err(Problem::Failure(format!(
-                    "the vehicle's action has failed: {report}"
-                )));
+                // Only a load that is as before shows that nothing was done.
+                let is_unknown = work.has_effect && !work.changes_load;
+                let problem = if is_unknown {
+                    Problem::Doubt
+                } else {
+                    Problem::Failure
+                };
+                return Err(problem(format!("the vehicle's action has failed: {report}")));
             }
             (Some(Outcome::Unknown), true) if work.is_released => {
                 let problem = if work.has_effect {

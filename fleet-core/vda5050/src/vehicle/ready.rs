@@ -11,6 +11,8 @@ pub(super) enum Problem {
     /// Another way may help.
     Blocked(String),
     Failure(String),
+    /// Nobody knows how much of the work is done.
+    Doubt(String),
 }
 
 impl Vehicle {

@@ -15,7 +15,7 @@ use fleet_core::health::{Level, Status};
 use fleet_core::movement::Footprint;
 use fleet_core::resource::Grant;
 use fleet_core::settings::Parameters;
-use fleet_core::{Ability, Place, Point, Pose, Progress, Robot, Stop, Task};
+use fleet_core::{Ability, OnLoss, Place, Point, Pose, Progress, Robot, Stop, Task};
 use fleet_zenoh::ros2::{Cause, Drive, Navigator, Ros2Node, Work, Worker, message};
 use serde_json::json;
 use tracing::warn;
@@ -56,6 +56,8 @@ pub struct Ros2 {
     work_timeout: Duration,
     /// Whether the latest work was an action of its task. Other work has no result.
     has_action: bool,
+    /// Whether the task would go on by itself after work that was not done.
+    resumes: bool,
     /// The number of the latest work.
     number: Option<u64>,
     sensors: Sensors,
@@ -182,6 +184,7 @@ impl Ros2 {
             worker: action.or(service).transpose().map_err(wrong)?,
             work_timeout,
             has_action: false,
+            resumes: false,
             number: None,
             sensors: Sensors::new(&node, &pose, &battery).map_err(wrong)?,
             localisations: Localisations::new(&node, &initial_pose, &set_initial_pose).map_err(wrong)?,
@@ -395,6 +398,7 @@ impl Body for Ros2 {
         }
         worker.start(&goal.to_string(), now);
         (self.act, self.has_action) = (Act::Working(now + self.work_timeout), action.is_some());
+        self.resumes = matches!(task.on_loss(), OnLoss::Resume | OnLoss::Independent);
     }
 
     fn result(&mut self) -> Option<String> {
@@ -416,7 +420,9 @@ impl Body for Ros2 {
     }
 
     fn knows_outcome(&self) -> bool {
-        matches!(self.act, Act::Working(_)) && self.worker.as_ref().is_some_and(Worker::knows_outcome)
+        // A server that gives up does not say how far it has come.
+        let knows = |worker: &Worker| worker.has_refused() || (!self.resumes && worker.knows_outcome());
+        matches!(self.act, Act::Working(_)) && self.worker.as_ref().is_some_and(knows)
     }
 
     fn charge(&mut self, to: f64, _now: Instant) {

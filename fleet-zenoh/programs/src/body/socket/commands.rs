@@ -178,6 +178,10 @@ impl Commands {
             (Some(at), _) if at.changes_load && !is_as_before => {
                 return self.remember(at, Outcome::Unknown(why), open.is_wanted);
             }
+            // No load shows how far an action has come, so only the body can say that.
+            (Some(at), End::Failed) if at.has_effect && !at.changes_load && answer.not_done != Some(true) => {
+                return self.remember(at, Outcome::Unknown(why), open.is_wanted);
+            }
             _ => {}
         }
         match answer.is {
@@ -232,6 +236,7 @@ impl Commands {
                 is: End::Failed,
                 why,
                 blocked: None,
+                not_done: None,
                 result: None,
                 load: None,
             });
@@ -358,6 +363,7 @@ mod tests {
             is,
             why,
             blocked: None,
+            not_done: None,
             result,
             load,
         }
@@ -401,6 +407,20 @@ mod tests {
         assert_eq!(commands.doing(), Doing::Finished);
         commands.forget_load(PICK.task);
         assert!(pick(&mut commands));
+    }
+
+    #[test]
+    fn a_failed_action_is_in_doubt_unless_the_body_says_that_nothing_was_done() {
+        for not_done in [None, Some(false), Some(true)] {
+            let (mut commands, changes_load) = (Commands::new(false), false);
+            assert!(work(&mut commands, WorkAt { changes_load, ..PICK }));
+            commands.answered(&Answer {
+                not_done,
+                ..answer(1, End::Failed, None)
+            });
+            assert!(matches!(commands.doing(), Doing::Failed(_)));
+            assert_eq!(commands.knows_outcome(), not_done == Some(true));
+        }
     }
 
     #[test]

@@ -153,6 +153,8 @@ pub(super) struct Answer {
     pub(super) why: Option<String>,
     /// Whether a drive has failed because something is in its way.
     pub(super) blocked: Option<bool>,
+    /// Whether none of the work that has failed was done, so that it may be tried again.
+    pub(super) not_done: Option<bool>,
     /// What the work has found, such as a reading.
     pub(super) result: Option<String>,
     /// As in a state line, at this moment.

@@ -146,6 +146,7 @@ impl Steering {
             is,
             why,
             blocked,
+            not_done: None,
             result: None,
             load: None,
         })

@@ -188,7 +188,7 @@ fn an_action_does_the_work_at_each_stop() {
     let stop = r#"{"x": 1, "y": 0, "service": 900}"#;
     submit(
         &site.fleet,
-        &format!(r#"{{"id": "t", "note": "lift", "stops": [{stop}, {stop}]}}"#),
+        &format!(r#"{{"id": "t", "note": "lift", "on_loss": "retry", "stops": [{stop}, {stop}]}}"#),
     );
     arrive();
     work.end(&work.next(true), ABORTED, "no pallet");
@@ -269,7 +269,7 @@ fn a_service_does_the_work_or_fails_or_takes_too_long() {
         drive.end(&drive.next(true), SUCCEEDED, "");
         calls.recv_timeout(LONG).unwrap()
     };
-    submit(&site.fleet, "id,x,y,service\nt,1,0,900\n");
+    submit(&site.fleet, "id,x,y,service,on_loss\nt,1,0,900,retry\n");
     reply(&next_call(), &outcome(0, "too heavy"));
     reopen_after_failure(&site.fleet, "t", "too heavy");
     let _unanswered = next_call();
@@ -432,7 +432,10 @@ fn a_load_may_be_aboard_after_work_whose_outcome_nobody_knows() {
     };
     let order = |id: &str| {
         let stops = r#"[{"x": 1, "y": 0, "load": [4]}, {"x": 2, "y": 0, "load": [-4]}]"#;
-        submit(&site.fleet, &format!(r#"{{"id": "{id}", "stops": {stops}}}"#));
+        submit(
+            &site.fleet,
+            &format!(r#"{{"id": "{id}", "on_loss": "ask", "stops": {stops}}}"#),
+        );
     };
     let until_in_doubt = |id: &str| {
         let load = until("the load is stranded", || {
@@ -458,4 +461,17 @@ fn a_load_may_be_aboard_after_work_whose_outcome_nobody_knows() {
         logged(&site.fleet, "failed", "why"),
         ["the robot gave up the work: no pallet"]
     );
+}
+
+#[test]
+fn by_default_an_aborted_goal_is_not_sent_again_until_a_person_reopens_the_task() {
+    let site = Site::new("ros2-aborted", "ros2.work_action = 'work'");
+    let [drive, work] = [NAVIGATE, "work"].map(|action| Server::new(&site.endpoint, action));
+    submit(&site.fleet, "id,x,y,service\nt,1,0,900\n");
+    drive.end(&drive.next(true), SUCCEEDED, "");
+    work.end(&work.next(true), ABORTED, "the arm is stuck");
+    reopen_after_failure(&site.fleet, "t", "the arm is stuck");
+    drive.end(&drive.next(true), SUCCEEDED, "");
+    work.end(&work.next(true), SUCCEEDED, "");
+    wait_for_phase(&site.fleet, "t", "done");
 }
