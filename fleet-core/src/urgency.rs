@@ -104,7 +104,7 @@ pub enum Scheme {
     #[doc(alias = "urgency-based")]
     Ageing {
         /// How much older than a task the tasks of its priority may be that it overtakes, to shorten the ways. A high task
-        /// may overtake by this time, a normal task by twice, and a low task by three times as much. It is at least 4 ms.
+        /// may overtake by this time, a normal task by twice, and a low task by three times as much. It is at least 4 s.
         patience: Duration,
     },
 }
@@ -168,14 +168,14 @@ fn due(task: &Task) -> Option<UtcTime> {
 /// Into how many steps a `patience` is cut.
 const STEPS: i64 = 4;
 
-/// The steps between two priorities. A quarter of them last for thousands of years, and an `f64` holds all of them exactly.
-const CLASS: i64 = 1 << 50;
+/// The steps between two priorities. A quarter of them last for centuries, and an `f64` still has room for parts of a step.
+const CLASS: i64 = 1 << 35;
 
 /// The urgency is `CLASS` for each priority, minus one for each step of the calendar before the task began to wait.
 ///
 /// A task's number never changes. Later tasks get lower ones, so a task that waits overtakes those of its priority.
 fn aged(patience: Duration, priority: Priority, since: UtcTime) -> Urgency {
     let step = i64::try_from(patience.as_micros()).map_or(i64::MAX, |micros| micros / STEPS);
-    let steps = since.as_micros().div_euclid(step.max(1_000));
+    let steps = since.as_micros().div_euclid(step.max(1_000_000));
     Urgency::new((priority as i64 * CLASS - steps.clamp(-CLASS / 4, CLASS / 4)) as f64)
 }

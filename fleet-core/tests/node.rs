@@ -17,6 +17,7 @@ mod distributed;
 mod drops;
 mod failures;
 mod features;
+mod finished_stops;
 pub(crate) mod fleet;
 mod halts;
 mod health;

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use fleet_core::allocate::custom::{CustomAllocator, View};
 use fleet_core::urgency::{PriorityScheme, Scheme};
 use fleet_core::{
-    Config, OwnPrice, Phase, Pricing, Priority, RobotId, Task, TaskId, Travel, Urgency, UtcTime,
+    Config, OwnPrice, Phase, Pricing, Priority, RobotId, Strategy, Task, TaskId, Travel, Urgency, UtcTime,
 };
 
 use crate::line::{A, CHIEF, Site, id, stop, task};
@@ -44,7 +44,7 @@ fn site(config: Config) -> Site {
 #[test]
 fn a_robot_whose_price_panics_declines_that_task_and_says_why() {
     for config in configs(CHIEF) {
-        let mut site = site(config);
+        let mut site = site(config.clone());
         site.sim.set_pricing(A, Arc::new(Brittle));
         site.run_to(60);
         assert_eq!(
@@ -53,6 +53,10 @@ fn a_robot_whose_price_panics_declines_that_task_and_says_why() {
             "{}",
             site.way
         );
+        // Robots that choose for themselves tell nobody why they leave a task alone.
+        if config.strategy == Strategy::Distributed {
+            continue;
+        }
         let (chief, now) = site.chief();
         let why = chief.why_waiting(now, id(1)).unwrap().describe(&|_| "a".into());
         assert!(

@@ -118,6 +118,27 @@ fn the_tasks_behind_a_paused_one_go_to_another_robot() {
 }
 
 #[test]
+fn the_only_robot_leaves_a_paused_task_that_is_interruptible() {
+    for config in configs(CHIEF) {
+        for second in [8, 30] {
+            let slow = task(1, Priority::Low, &[stop(0.0, 15)]).interruptible(1).unwrap();
+            let mut site = Site::new(
+                config.clone(),
+                &[0.0],
+                vec![(0, slow), (second, chore(2, Priority::Critical, 1))],
+            );
+            site.run_to(10);
+            site.order(Wish::Pause(id(1), true));
+            site.run_to(100);
+            site.assert_begun(2, A, 8.0..40.0);
+            site.order(Wish::Pause(id(1), false));
+            site.run_to(140);
+            assert_eq!(site.phase(1), Phase::Done, "{}", site.way);
+        }
+    }
+}
+
+#[test]
 fn a_robot_whose_hands_are_empty_again_is_interrupted() {
     for config in configs(CHIEF) {
         let stops = [

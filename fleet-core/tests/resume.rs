@@ -84,6 +84,27 @@ fn a_task_waits_for_the_robot_that_carries_its_load() {
 }
 
 #[test]
+fn a_task_that_waits_for_a_person_holds_up_no_other_work() {
+    for config in configs(CHIEF) {
+        let others = (2..6).map(|k| (60, built(spec(k, Priority::Low, &[stop(40.0, 10)]))));
+        let mut site = Site::new(
+            config,
+            &[0.0, 40.0],
+            others.chain([(0, built(lathe()))]).collect(),
+        );
+        site.run_to(18);
+        site.kill(A, None);
+        site.run_to(115);
+        assert!(
+            (2..6).all(|k| site.phase(k) == Phase::Done),
+            "{}: {:?}",
+            site.way,
+            site.begun.work
+        );
+    }
+}
+
+#[test]
 fn a_task_waits_if_nobody_knows_whether_a_pick_or_an_action_has_happened() {
     for config in configs(CHIEF) {
         for task in [built(lathe()), with_actions(built(round(3, OnLoss::Independent)))] {

@@ -151,7 +151,13 @@ fn a_task_that_was_changed_is_still_the_one_that_was_submitted() {
 #[test]
 fn a_tombstone_of_an_earlier_build_is_never_taken_for_the_new_task() {
     let mut witness = Witness::new(1, Vec::new());
-    witness.submit(task(1, 1, "red")).unwrap();
+    let red = task(1, 1, "red");
+    let on_loss = fleet_core::OnLoss::Retry;
+    let former = red.with_spec(TaskSpec {
+        on_loss,
+        ..red.clone().into_spec()
+    });
+    witness.submit(former.unwrap()).unwrap();
     witness.bury();
     let is_digest = |entry: &Vec<u8>| matches!(Entry::decode(entry), Ok(Entry::Promise { .. }));
     let (digests, earlier): (Vec<_>, Vec<_>) = witness.node.memory().partition(is_digest);

@@ -34,7 +34,7 @@ fn number(value: &Value) -> f64 {
 fn every_load_is_done_and_nobody_beats_the_bound() {
     let arguments = format!("--loads {SMALL} --objectives minisum --strategies auction-based --details");
     let (ended, rows) = loads(&folder("every-load"), &arguments);
-    assert_eq!(rows.len(), 25);
+    assert_eq!(rows.len(), 26);
     assert!(ended.out.contains("critical wait s"), "{}", ended.out);
     for row in rows
         .iter()

@@ -27,7 +27,11 @@ fn scenario() -> Scenario {
 fn a_recorded_scenario_has_the_robots_and_tasks_that_it_had() {
     let scenario = scenario();
     let robots: Vec<Robot> = serde_json::from_value(read("robots.json")).unwrap();
-    let tasks: Vec<Task> = serde_json::from_value(read("tasks.json")).unwrap();
+    // The scenario names no `on_loss`, so its tasks get today's default.
+    let tasks = read("tasks.json")
+        .to_string()
+        .replace(r#""on_loss":"retry""#, r#""on_loss":"resume""#);
+    let tasks: Vec<Task> = serde_json::from_str(&tasks).unwrap();
     assert_eq!((robots.len(), tasks.len()), (4, 32));
     assert!(scenario.robots.iter().map(|named| &named.robot).eq(&robots));
     assert!(scenario.tasks.iter().map(|timed| &timed.task).eq(&tasks));

@@ -303,7 +303,7 @@ fn a_mutex_group_is_named() {
 fn a_load_that_a_partition_strands_is_counted_until_a_person_clears_it() {
     let keys = "duration = 120\nopen_floor = { width = 60, height = 8 }
         robots = [{ name = 'cart', at = [{ x = 2, y = 2 }, { x = 2, y = 7 }], capacity = [1] }]
-        task = [{ stops = [{ x = 3, y = 2 }, { x = 50, y = 2 }], load = [1] }]
+        task = [{ stops = [{ x = 3, y = 2 }, { x = 50, y = 2 }], load = [1], on_loss = 'retry' }]
         partition = [{ from = 10, until = 40, robots = ['cart-1'] }]";
     let folder = folder("figures-stranded");
     for (rescue, loads) in [("", 1), ("rescue = 15", 0)] {

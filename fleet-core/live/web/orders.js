@@ -71,7 +71,7 @@ const cancelButton = (task) => orderButton("Cancel", "cancel", { tasks: [task] }
 
 // Afterwards the task is selected, so that the operator sees another robot do it.
 function reopenButton(task) {
-  const confirm = sure(`Give ${task} to another robot?`, "Check first what its robot has done, and what it carries. The next robot begins at the first stop.", "Reopen");
+  const confirm = sure(`Give ${task} to another robot?`, "Check first what its robot has done, and what it carries. By default the next robot goes on after the finished stops, but picks a cleared load up again.", "Reopen");
   return orderButton("Reopen", "reopen", { tasks: [task] }, confirm, undefined, () => select("task", task));
 }
 
@@ -89,7 +89,7 @@ const loadText = ({ robot, task, load, certain, at }) =>
   `${robot} ${certain ? "carries" : "may carry"} the load of ${task ?? "finished tasks"} (${load.join(", ")}), at ${placeText(at)}`;
 
 function clearButton({ robot, task }) {
-  const confirm = sure(`Is the load off ${robot}?`, "The robot's capacity is free again, and it does not go on with the task. Another robot would look for the load at the first stop.", "Clear the load");
+  const confirm = sure(`Is the load off ${robot}?`, "The robot's capacity is free again, and it does not go on with the task. Another robot would look for the load where it was picked up.", "Clear the load");
   return orderButton("Clear load", "clear", { robot, task }, confirm);
 }
 

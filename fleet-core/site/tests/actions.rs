@@ -92,13 +92,13 @@ fn a_wrong_action_is_named_by_its_field() {
 }
 
 #[test]
-fn a_task_keeps_its_name_only_if_its_id_cannot_hold_it() {
+fn a_task_has_its_name_whether_or_not_its_id_can_hold_it() {
     let name = |id: &str| {
         let task = read(&format!("id,x,y\n{id},0,0\n"), Format::Csv).unwrap();
         task.name().map(str::to_owned)
     };
     assert_eq!(name("order-1234567890").as_deref(), Some("order-1234567890"));
-    assert_eq!(name("order-123456789"), None);
+    assert_eq!(name("order-123456789").as_deref(), Some("order-123456789"));
     assert_eq!(name("01234567-89ab-cdef-0123-456789abcdef"), None);
 }
 

@@ -23,7 +23,7 @@ use crate::ledger::{Commitments, Known, Phase, Statement, TaskRecord, Witness};
 use crate::membership::{Member, Members};
 use crate::message::{Activity, Digest};
 use crate::output::Event;
-use crate::overrun::Overrun;
+use crate::overrun::pause_holds_up;
 use crate::place::Place;
 use crate::regime::Strategy;
 use crate::sorted::{SortedMap, SortedSet};
@@ -296,10 +296,14 @@ impl Facts {
 
     /// Whether a robot leaves `task` to others, because it is overdue for too long or stands still with a paused task.
     pub(super) fn is_overdue_for(&self, member: &Member, task: &Task) -> bool {
-        let holds_up = |overrun: Overrun| {
-            overrun.holds_up(task, self.priority_of(task), self.interruptible_work(member))
-        };
-        (member.is_paused && task.robot().is_none()) || member.overrun().is_some_and(holds_up)
+        if !member.is_paused && member.overrun().is_none() {
+            return false;
+        }
+        let (priority, begun) = (self.priority_of(task), self.interruptible_work(member));
+        (member.is_paused && pause_holds_up(task, priority, begun))
+            || member
+                .overrun()
+                .is_some_and(|overrun| overrun.holds_up(task, priority, begun))
     }
 
     pub(super) fn is_too_overdue(&self, robot: RobotId, task: TaskId) -> bool {

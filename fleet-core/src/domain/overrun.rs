@@ -73,3 +73,9 @@ impl Overrun {
         }
     }
 }
+
+/// Whether a robot that stands still with a paused task leaves `task` to others. `interruptible` is the priority of the paused
+/// task, if the robot may leave that.
+pub(crate) fn pause_holds_up(task: &Task, priority: Priority, interruptible: Option<Priority>) -> bool {
+    task.robot().is_none() && interruptible.is_none_or(|begun| begun >= priority)
+}

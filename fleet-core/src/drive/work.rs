@@ -97,10 +97,9 @@ impl Work {
         self.doubt = Some((task, reason));
     }
 
-    /// Returns why the work of the task `in_hand` is in doubt, once.
-    pub(super) fn take_doubt(&mut self, in_hand: Option<TaskId>) -> Option<String> {
-        let (task, reason) = self.doubt.take()?;
-        (in_hand == Some(task)).then_some(reason)
+    /// Returns the task whose work is in doubt and the reason, once.
+    pub(super) const fn take_doubt(&mut self) -> Option<(TaskId, String)> {
+        self.doubt.take()
     }
 
     /// The report of a task that has failed for this `reason`, at work or on the way.

@@ -11,6 +11,7 @@ use crate::load::Load;
 use crate::message::{Forfeit, News};
 use crate::place::Place;
 use crate::record::TaskRecord;
+use crate::stop_result::StopResult;
 use crate::task::{Assurance, OnLoss, Task};
 use crate::time::UtcTime;
 
@@ -91,6 +92,8 @@ pub(crate) enum CommitmentMessage {
         #[serde(with = "with_first_stops")]
         commitments: Vec<Commitment>,
         lacks: Vec<TaskId>,
+        /// A finished stop is not done again, so its result must not arrive later than the news that it is finished.
+        results: Vec<StopResult>,
     },
     /// What a witness has stored of the robot's commitments. `ask` is 0 if the robot has not asked.
     Stored {

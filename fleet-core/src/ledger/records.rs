@@ -223,13 +223,6 @@ impl Witness {
         self.said(robot, task, epoch, phase, now);
     }
 
-    /// Notes that some robot has begun `task`, and has finished this many `stops`.
-    pub(crate) fn note_progress(&mut self, task: TaskId, stops: u32) {
-        if self.ledger.raise_progress(task, stops) {
-            self.store(Entry::Progress { task, stops });
-        }
-    }
-
     /// Takes final news of `robot` on a task that it owned under `epoch`.
     pub fn report(&mut self, robot: RobotId, task: TaskId, epoch: Epoch, news: &News, now: Time) -> Said {
         self.begin(now);

@@ -422,6 +422,13 @@ impl Witness {
         })
     }
 
+    /// Notes that some robot has begun `task`, and has finished this many `stops`.
+    pub(crate) fn note_progress(&mut self, task: TaskId, stops: u32) {
+        if !planted::is(Bug::StartOver) && self.ledger.raise_progress(task, stops) {
+            self.store(Entry::Progress { task, stops });
+        }
+    }
+
     pub(super) fn store(&mut self, entry: Entry) {
         self.out.push_back(Effect::Store(entry));
     }

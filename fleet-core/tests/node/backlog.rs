@@ -189,10 +189,11 @@ fn a_robot_that_takes_nothing_keeps_no_task_from_the_others() {
 
 #[test]
 fn a_near_task_passes_older_ones_only_within_the_leeway() {
-    // A normal task is outranked for 1,350 s at most, and beside high priorities tasks within 450 s count as equal.
+    // Normal tasks count as equal if they have waited within 20 minutes of each other, also beside high priorities.
     for (age, has_high, passes) in [
         (300.0, true, true),
-        (700.0, true, false),
+        (700.0, true, true),
+        (1_400.0, true, false),
         (700.0, false, true),
         (1_400.0, false, false),
     ] {

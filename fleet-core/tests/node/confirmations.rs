@@ -73,6 +73,11 @@ fn confirmed_orders_outlast_their_witness() {
 fn the_next_leader_reopens_a_task_whose_reopening_was_confirmed() {
     let mut fleet = with_a_lone_leader();
     let now = fleet.now;
+    let cleared = fleet
+        .chief()
+        .turn(now, &mut Euclidean)
+        .clear_load(robot_id(1), None);
+    assert_eq!(cleared, Ok(true));
     assert_eq!(
         fleet.chief().turn(now, &mut Euclidean).reopen(task_id(1)),
         Ok(true)

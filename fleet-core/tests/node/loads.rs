@@ -13,7 +13,7 @@ use crate::node::fleet::{Fleet, robot, robot_id, task, task_id};
 use crate::node::witnesses::{settings, witness};
 use crate::wire::golden::bytes;
 
-const READY: Report = Report::Ready {
+pub(super) const READY: Report = Report::Ready {
     stops_by_itself: true,
 };
 
@@ -21,21 +21,21 @@ fn load(amount: f64) -> Load {
     Load::new(&[amount]).unwrap()
 }
 
-fn carrier(k: u128, x: f64) -> RobotSpec {
+pub(super) fn carrier(k: u128, x: f64) -> RobotSpec {
     let mut spec = robot(k, x);
     spec.capacity = vec![10.0];
     spec
 }
 
 /// Takes a full load from 0 to 30 metres.
-fn delivery(k: u128, on_loss: OnLoss) -> TaskSpec {
+pub(super) fn delivery(k: u128, on_loss: OnLoss) -> TaskSpec {
     let stop = |x, amount| Stop::at(Place::at(x, 0.0)).loading(load(amount));
     let mut spec = TaskSpec::new(task_id(k), vec![stop(0.0, 10.0), stop(30.0, -10.0)]);
     spec.on_loss = on_loss;
     spec
 }
 
-fn try_report(fleet: &mut Fleet, k: u128, report: Report) -> Result<(), ReportError> {
+pub(super) fn try_report(fleet: &mut Fleet, k: u128, report: Report) -> Result<(), ReportError> {
     let now = fleet.now;
     let result = fleet.robot(k).report(now, task_id(1), report, &mut Euclidean);
     fleet.settle();
@@ -43,7 +43,7 @@ fn try_report(fleet: &mut Fleet, k: u128, report: Report) -> Result<(), ReportEr
 }
 
 /// Robot 1 is at the first stop of the task, and robot 2 is far away.
-fn at_first_stop(spec: TaskSpec) -> Fleet {
+pub(super) fn at_first_stop(spec: TaskSpec) -> Fleet {
     let mut fleet = Fleet::replicated(3, [carrier(1, 0.0), carrier(2, 500.0)]);
     fleet.submit(spec);
     fleet.wait(1.5, |fleet| fleet.permit_of(1, 1));
@@ -68,7 +68,7 @@ pub(super) fn loaded(on_loss: OnLoss) -> Fleet {
 }
 
 /// With how many finished stops robot `k` has started the task, each time.
-fn starts(fleet: &Fleet, k: u128) -> Vec<u32> {
+pub(super) fn starts(fleet: &Fleet, k: u128) -> Vec<u32> {
     let start = |(_, node, event): &(_, _, Event)| match event {
         Event::Start { task, stops_done, .. } if task.id() == task_id(1) => {
             (*node == robot_id(k).node()).then_some(*stops_done)
@@ -90,7 +90,7 @@ fn restart_robot(fleet: &mut Fleet, has_journal: bool) {
     fleet.nodes.insert(id, node.with_memory(journal).unwrap());
 }
 
-fn restart_witnesses(fleet: &mut Fleet) {
+pub(super) fn restart_witnesses(fleet: &mut Fleet) {
     (0..3).for_each(|k| fleet.crash(witness(k)));
     fleet.run(8.0);
     (0..3).for_each(|k| fleet.restart(witness(k), true));
@@ -281,70 +281,6 @@ fn a_witness_that_lost_its_journal_gets_the_commitments_back() {
         fleet.run(15.0);
     }
     assert_eq!((starts(&fleet, 2), stranded(&mut fleet).len()), (vec![], 1));
-}
-
-#[test]
-fn finished_stops_outlast_compacted_and_lost_journals() {
-    let mut spec = delivery(1, OnLoss::Resume);
-    spec.stops.extend(spec.stops.clone());
-    let mut fleet = Fleet::replicated(3, [carrier(1, 0.0)]);
-    fleet.submit(spec);
-    fleet.wait(1.5, |fleet| fleet.permit_of(1, 1));
-    for _ in 0..2 {
-        assert_eq!(try_report(&mut fleet, 1, READY), Err(ReportError::NotCommitted));
-        fleet.report(1, 1, READY);
-        fleet.report(1, 1, Report::StopDone);
-    }
-    fleet.run(1.5);
-    fleet.leave(1);
-    for k in 0..3 {
-        let memory = fleet.nodes[&witness(k)].memory().collect();
-        fleet.journals.insert(witness(k), memory);
-    }
-    restart_witnesses(&mut fleet);
-    for k in 0..3 {
-        fleet.run(15.0);
-        fleet.restart(witness(k), false);
-    }
-    fleet.join(carrier(2, 0.0), 1);
-    fleet.wait(30.0, |fleet| starts(fleet, 2) == [2]);
-
-    // The second robot's commitment says where it began, also when it is read from a journal.
-    assert_eq!(try_report(&mut fleet, 2, READY), Err(ReportError::NotCommitted));
-    restart_witnesses(&mut fleet);
-    let all = fleet.chief().commitments();
-    let second = all.iter().find(|one| one.robot() == robot_id(2));
-    assert_eq!(second.unwrap().first_stop(), 2);
-}
-
-#[test]
-fn a_robot_that_has_done_nothing_frees_its_task_and_a_doubt_makes_it_wait() {
-    let ready = Report::Ready {
-        stops_by_itself: false,
-    };
-    for spec in [task(1, 0.0), delivery(1, OnLoss::default())] {
-        let after = |end: Report| {
-            let mut fleet = at_first_stop(spec.clone());
-            assert_eq!(
-                try_report(&mut fleet, 1, ready.clone()),
-                Err(ReportError::NotCommitted)
-            );
-            fleet.report(1, 1, ready.clone());
-            fleet.report(1, 1, end);
-            fleet.run(60.0);
-            fleet
-        };
-        assert_eq!(starts(&after(Report::Failed("the bin is empty".into())), 2), [0]);
-
-        let mut fleet = after(Report::InDoubt("the gripper is gone".into()));
-        assert_eq!((starts(&fleet, 1), starts(&fleet, 2)), (vec![0], vec![]));
-        let now = fleet.now;
-        let why = fleet.chief().why_waiting(now, task_id(1));
-        assert!(
-            matches!(&why, Some(Waiting::Committed { why, has_failed: true, .. }) if why.contains("the gripper is gone")),
-            "{why:?}"
-        );
-    }
 }
 
 #[test]

@@ -309,7 +309,10 @@ fn a_robot_that_puts_down_what_it_carried_for_a_lost_task_has_room_again() {
     let mut fleet = Fleet::of([carrier]);
     let pickup = Stop::at(Place::at(1.0, 0.0)).loading(full);
     let dropoff = Stop::at(Place::at(2.0, 0.0)).loading(Load::ZERO - full);
-    fleet.submit(TaskSpec::new(task_id(1), vec![pickup, dropoff]));
+    fleet.submit(TaskSpec {
+        on_loss: fleet_core::OnLoss::Retry,
+        ..TaskSpec::new(task_id(1), vec![pickup, dropoff])
+    });
     for report in [Report::GiveBack, Report::Failed("it slipped".to_string())] {
         fleet.wait(1.0, |fleet| fleet.is_owned(1));
         fleet.work(1, 1);

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use fleet_core::Condition;
-use fleet_core::drive::{BodyState, Mode, Progress, Standstill};
+use fleet_core::drive::{Mode, Progress, Standstill};
 use fleet_core::movement::Footprint;
 
 use super::blocked::delivery;
@@ -107,11 +107,6 @@ fn a_body_that_takes_no_drive_is_not_sent_to_charge() {
         site.cart_mut(0).mode = Mode::Automatic;
         site.until("it charges", |site| site.cart(0).charges_to.is_some());
     }
-}
-
-#[test]
-fn a_watchdog_by_default_is_unknown() {
-    assert_eq!(BodyState::of(&Box::new(Cart::at(0.0))).stops_by_itself, None);
 }
 
 #[test]

@@ -10,6 +10,7 @@ use crate::wire::golden::{bytes, hex};
 fn plain() -> Task {
     let mut spec = TaskSpec::new(TaskId::from_u128(1), vec![Stop::at(Place::Site(2)); 10]);
     spec.note = vec![7];
+    spec.on_loss = fleet_core::OnLoss::Retry;
     Task::new(spec).unwrap()
 }
 

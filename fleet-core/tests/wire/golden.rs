@@ -25,6 +25,7 @@ fn task() -> Task {
     spec.after = vec![TaskId::from_u128(7)];
     spec.team = vec![TaskId::from_u128(8)];
     spec.note = vec![0xab];
+    spec.on_loss = fleet_core::OnLoss::Retry;
     Task::new(spec).unwrap()
 }
 

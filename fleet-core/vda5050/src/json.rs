@@ -56,6 +56,14 @@ impl<'a> Json<'a> {
         }
     }
 
+    /// The result of an action, unchanged. Of one that is too long, enough is kept for the fleet to refuse it.
+    pub(crate) fn result(self) -> String {
+        match self.0 {
+            Value::String(text) => text.chars().take(fleet_core::limits::RESULT_BYTES + 1).collect(),
+            _ => self.id(),
+        }
+    }
+
     /// A text for people, on one line.
     pub(crate) fn words(self) -> String {
         self.id().replace(char::is_control, " ")

@@ -282,6 +282,8 @@ fn node(node: Json<'_>) -> NodeState {
 }
 
 fn action(action: Json<'_>) -> ActionState {
+    let result = action.either("resultDescription", "actionResult");
+    let is_finished = action.get("actionStatus").constant() == "FINISHED";
     ActionState {
         id: action.get("actionId").id(),
         status: match action.get("actionStatus").constant().as_str() {
@@ -293,7 +295,11 @@ fn action(action: Json<'_>) -> ActionState {
         },
         sets_position: ["INITPOSITION", "INITIALIZEPOSITION"]
             .contains(&action.get("actionType").constant().as_str()),
-        result: action.either("resultDescription", "actionResult").words(),
+        result: if is_finished {
+            result.result()
+        } else {
+            result.words()
+        },
     }
 }
 

@@ -1,5 +1,6 @@
 //! From the settings to a running robot.
 
+use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
@@ -195,10 +196,11 @@ impl Joiner {
     #[must_use]
     pub fn observed(
         mut self,
-        on_event: impl FnMut(&Event, &mut Turn<'_>) + Send + 'static,
-        on_step: impl FnMut(&Metered<ZenohTransport>, Duration) + Send + 'static,
+        mut on_event: impl FnMut(&Event, &mut Turn<'_>) + Send + 'static,
+        mut on_step: impl FnMut(&Metered<ZenohTransport>, Duration) + Send + 'static,
     ) -> Self {
-        (self.on_event, self.on_step) = (Box::new(on_event), Box::new(on_step));
+        self.on_event = Box::new(move |event, turn| survive(|| on_event(event, turn)));
+        self.on_step = Box::new(move |link, took| survive(|| on_step(link, took)));
         self
     }
 
@@ -309,5 +311,12 @@ impl Joiner {
         };
         let body = OnMap::new(body(), map, self.table);
         Ok(Member::new(id, body, follower, network, self.drain_within))
+    }
+}
+
+/// Calls a handler of the program. The node may be a witness, so a panic there must not end its thread.
+fn survive(handler: impl FnOnce()) {
+    if catch_unwind(AssertUnwindSafe(handler)).is_err() {
+        error!("a handler of the program has panicked, and the node goes on");
     }
 }

@@ -156,7 +156,7 @@ fn take_off(load: &Stranded) -> IncidentStep {
                 "clear",
                 json!({ "robot": load.robot, "task": task, "delivered": true }),
             ));
-            format!("Take the load of {task} back to its first stop, or deliver it by hand.")
+            format!("Take the load of {task} back to where it was picked up, or deliver it by hand.")
         }
         (Some(task), true) => format!("Take the load of {task} off."),
         (None, _) => "Take off what finished tasks have left on it.".to_owned(),

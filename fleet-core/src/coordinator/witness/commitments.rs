@@ -34,7 +34,12 @@ impl Coordinator {
                 ask,
                 commitments,
                 lacks,
+                results,
             } => {
+                for result in &results {
+                    self.facts.witness.keep_result(result);
+                }
+                self.catch_up(cx);
                 let own = |commitment: &Commitment| commitment.robot() == from.robot();
                 if commitments.iter().all(own) && self.store_all((from, boot), false, &commitments, cx) {
                     self.facts.send_content(from, &lacks, cx);

@@ -8,7 +8,7 @@
 //! |---|---|
 //! | `tasks`, `team`, `services`, `condition`, `reach`, `floor`, `chargers`, `inheritance`, `shares`, `prices` | what is known of tasks, teams and robots |
 //! | `intake`, `changes`, `orders`, `claims`, `commitments`, `recall`, `surveys` | the inputs: what people, robots, other witnesses and traffic control say |
-//! | `follow`, `losses`, `endings` | what follows from changes of the ledger, and from the market's news |
+//! | `follow`, `passed_over`, `losses`, `endings` | what follows from changes of the ledger, and from the market's news |
 //! | `post`, `shortlists`, `audience`, `briefings` | what robots are told of tasks and of the floor |
 //! | `trouble`, `holdups` | detours and queues on the floor, and what they mean for tasks and robots |
 //! | `progress` | robots that are overdue, and when the robots of a team will meet |
@@ -32,6 +32,7 @@ pub(super) mod inheritance;
 pub(super) mod intake;
 mod losses;
 mod orders;
+mod passed_over;
 pub(super) mod post;
 pub(super) mod prices;
 mod progress;

@@ -256,7 +256,7 @@ impl Coordinator {
             match self.facts.condition(member, queue, now, config) {
                 Condition::Empty => Some(Unfit::Empty),
                 _ if self.facts.floor.is_stuck(robot) => Some(Unfit::Stuck),
-                _ if member.is_paused && task.robot().is_none() => Some(Unfit::Paused),
+                _ if member.is_paused && self.facts.is_overdue_for(member, task) => Some(Unfit::Paused),
                 _ if self.facts.is_overdue_for(member, task) => Some(Unfit::Overdue),
                 _ if self.facts.floor.objection(robot, task).is_some() => {
                     Some(Unfit::Declined(Decline::Unreachable))

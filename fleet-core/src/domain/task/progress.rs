@@ -4,7 +4,6 @@ use alloc::sync::Arc;
 
 use super::{Assurance, OnLoss, Task};
 use crate::load::Load;
-use crate::planted::{self, Bug};
 
 impl Task {
     /// Whether the task goes on where a robot has left it.
@@ -35,12 +34,16 @@ impl Task {
     /// Whether another robot could go on at this stop. An action may have picked up something that the task does not state.
     pub(crate) fn can_change_robots_at(&self, stop: usize) -> bool {
         let states_all = self.has_load() || self.on_loss() == OnLoss::Independent;
-        self.is_empty_before(stop) && (states_all || self.actions().all(|(at, _)| at >= stop))
+        // A task that puts down what an earlier one has left does not begin with empty hands.
+        let begins_empty = self.lowest_load() == Load::ZERO;
+        (begins_empty || stop == 0)
+            && self.is_empty_before(stop)
+            && (states_all || self.actions().all(|(at, _)| at >= stop))
     }
 
     /// The stop at which an empty robot begins, if earlier robots have finished this many stops.
     pub(crate) fn first_stop_after(&self, stops_done: u32) -> u32 {
-        if !self.resumes() || planted::is(Bug::StartOver) {
+        if !self.resumes() {
             return 0;
         }
         // An exclusive task comes to another robot after such an action only because a person has said so.

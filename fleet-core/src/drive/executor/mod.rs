@@ -98,8 +98,11 @@ impl<B: Body> Executor<B> {
             self.check(now, node);
         }
         self.report_load(node);
-        if let Some(reason) = self.work.take_doubt(self.task()) {
-            self.give_back_in_doubt(reason);
+        match self.work.take_doubt() {
+            Some((task, reason)) if self.task() == Some(task) => self.give_back_in_doubt(reason),
+            // The robot has lost the task meanwhile, and must not go on with it later.
+            Some((task, reason)) => self.reports.add_late(task, Report::InDoubt(reason)),
+            None => {}
         }
         let progress = self.machine.look(now);
         self.wind_down.note_look(now, &progress, self.machine.body_mut());
@@ -295,7 +298,7 @@ impl<B: Body> Executor<B> {
         self.end(&Notice::GivenBack);
         self.reports.add(task, Report::InDoubt(reason));
         // The halt has found the same doubt again.
-        self.work.take_doubt(None);
+        self.work.take_doubt();
     }
 
     /// Halts the body, which leaves its goal.

@@ -100,8 +100,8 @@ impl Turn<'_> {
     }
 
     /// Gives a task to another robot, if it [waits](crate::Event::Lost) for its robot. The other robot gets it when the
-    /// lease has run out, and starts at the first stop. A load on the former robot stays
-    /// [stranded](Node::stranded_loads).
+    /// lease has run out. It goes on at the last stop that was reached with empty hands, or at the first stop if the
+    /// task [says so](crate::OnLoss). A [stranded](Node::stranded_loads) load must be cleared first.
     ///
     /// Only the witness that leads can do this. Another witness returns `false`, as the leader does if no robot owns
     /// the task.

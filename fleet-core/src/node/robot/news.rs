@@ -14,6 +14,8 @@ use crate::sorted::{SortedMap, SortedSet};
 use crate::stop_result::{Results, StopResult};
 use crate::task::Task;
 
+/// The most bytes that a result takes in a frame, beside its text.
+const RESULT_HEAD: usize = 64;
 /// Tasks that a robot remembers to have finished.
 const DONE: usize = 256;
 
@@ -154,6 +156,20 @@ impl FinalNews {
     pub(super) fn results_of(&self, task: TaskId) -> Vec<StopResult> {
         let results = self.results.get(&task);
         results.map_or_else(Vec::new, |results| results.as_slice().to_vec())
+    }
+
+    /// What goes along with the commitments to `tasks`: as many results as fit into `bytes`, the latest of each task first.
+    pub(super) fn latest_results(
+        &self,
+        tasks: impl Iterator<Item = TaskId>,
+        mut bytes: usize,
+    ) -> Vec<StopResult> {
+        let all = tasks.flat_map(|task| self.results_of(task).into_iter().rev());
+        let fits = |result: &StopResult| {
+            let left = bytes.checked_sub(result.text().len() + RESULT_HEAD);
+            left.inspect(|left| bytes = *left).is_some()
+        };
+        all.filter(fits).collect()
     }
 
     /// What goes along with the pending news in a heartbeat.

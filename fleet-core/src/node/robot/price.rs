@@ -124,10 +124,11 @@ pub(super) fn in_schedule(
         let can_wait = |sooner: &Quote| {
             let is_in_time = |usual: &Quote| task.due().is_some_and(|due| usual.end <= due);
             let is_soon = |usual: &Quote| usual.begin.since(sooner.begin) < WORTH_INTERRUPTING;
-            // Overdue work may go on for any time, whatever the schedule says.
-            !work
-                .overrun(situation.now.time)
-                .is_some_and(|it| it.exceeds_patience_of(work.priority_of(task)))
+            // Overdue work and a pause may go on for any time, whatever the schedule says.
+            !work.is_paused()
+                && !work
+                    .overrun(situation.now.time)
+                    .is_some_and(|it| it.exceeds_patience_of(work.priority_of(task)))
                 && usual
                     .as_ref()
                     .is_ok_and(|usual| is_in_time(usual) || is_soon(usual))

@@ -6,6 +6,7 @@ use alloc::vec::Vec;
 use crate::agreement::encode;
 use crate::halt::Halt;
 use crate::ids::{NodeId, RobotId, TaskId};
+use crate::membership::Member;
 use crate::node::Node;
 use crate::node::orders::requests::{HEAD, KIND, RequestMessage, RobotStatus, TaskEnd, TaskStatus};
 use crate::orders::{Command, Order, Progress, Refusal, Right, Stage};
@@ -13,6 +14,10 @@ use crate::output::Event;
 use crate::time::Time;
 use crate::transport::{Class, Destination};
 use crate::travel::Travel;
+use crate::waiting::Waiting;
+
+/// A task that has waited so long for a silent robot needs a person.
+const GONE_FOR_GOOD: core::time::Duration = core::time::Duration::from_secs(60);
 
 impl Node {
     pub(super) fn handle_request(
@@ -138,12 +143,21 @@ impl Node {
         Ok(TaskStatus {
             phase: state.phase.clone(),
             robot: state.robot,
-            needs_person: matches!(
-                why,
-                Some(crate::waiting::Waiting::Committed { has_failed: true, .. })
-            ),
+            needs_person: why.as_ref().is_some_and(|why| self.needs_person(now, why)),
             waiting: why.map(|why| why.describe(&|id| id.to_string())),
         })
+    }
+
+    /// A robot that restarts or is cut off goes on by itself, so nobody is called at once.
+    fn needs_person(&self, now: Time, why: &Waiting) -> bool {
+        let is_gone = |member: &Member| now.since(member.heard()) >= GONE_FOR_GOOD;
+        match why {
+            Waiting::Committed { has_failed, .. } => *has_failed,
+            Waiting::RobotGone { robot, ask: true } => self
+                .members()
+                .any(|member| member.robot().id() == *robot && is_gone(member)),
+            _ => false,
+        }
     }
 
     fn halts_for(&self, from: NodeId) -> Result<Vec<Halt>, Refusal> {

@@ -59,7 +59,7 @@ impl Node {
     /// Notes whether a job that the node still needs has not come back in time.
     pub(crate) fn see_overdue_jobs(&mut self, now: Time) {
         while let Some(ticket) = self.loans.overdue(now) {
-            let is_needed = self.needs_job(ticket);
+            let is_needed = self.computations().any(|running| running.awaits(ticket));
             self.loans.end(ticket, is_needed);
             if is_needed {
                 self.out.event(crate::output::Event::JobOverdue);

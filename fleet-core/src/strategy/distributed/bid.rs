@@ -419,7 +419,9 @@ impl Distributed {
                 surcharge: robot.surcharge(task),
             };
             let job = unmeasured.measure(&mut cx.travel);
-            let job = job.filter(|job| plan.best_insertion(job, &mut cx.travel) == Err(Decline::Battery));
+            // A task that may not go behind the robot's later ones is refused for that, even if only the charge keeps it from going first.
+            let lacks_charge = |why| matches!(why, Decline::Battery | Decline::MoreUrgent);
+            let job = job.filter(|job| plan.best_insertion(job, &mut cx.travel).is_err_and(lacks_charge));
             if job.is_some_and(|job| robot.charge_for(&job, cx)) {
                 return;
             }

@@ -17,6 +17,8 @@ const PATIENCE: u32 = 4;
 /// How far two teams may be apart that are equally urgent, as a part of their urgency: less than matters to people, more
 /// than a rounding error.
 const TRACE: f64 = 1e-9;
+/// Less than a step of waiting, so that no team passes an older task.
+const MOST_TRACE: f64 = 0.5;
 
 impl Distributed {
     /// How urgent a bid is for a task of a team that is to begin together: as one for the most urgent task of the team, and
@@ -29,7 +31,9 @@ impl Distributed {
         let urgencies = contents.map(|(one, submitted)| self.bidding.standing(one, *submitted, cx).urgency);
         let most = urgencies.max()?.value();
         let share = lead.scrambled() as f64 / u64::MAX as f64;
-        Some(Urgency::new(most + most.abs().max(1.0) * TRACE * share))
+        Some(Urgency::new(
+            most + (most.abs().max(1.0) * TRACE).min(MOST_TRACE) * share,
+        ))
     }
 
     /// Whether a task is of a team that the adviser has yet to hand out. A robot that took it would wait for fellows who follow

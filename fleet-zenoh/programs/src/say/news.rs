@@ -211,7 +211,7 @@ impl Teller {
             }
             Event::Lost { task, robot } => {
                 let text = format!(
-                    "{} waits for {}, which is lost or has stopped: get that robot going again. Or check that its work is not done, and give the task to another one with `fleetctl reopen {0}`. That one starts at the first stop, so take any load back there first",
+                    "{} waits for {}, which is lost or has stopped: get that robot going again. Or check that its work is not done, and give the task to another one with `fleetctl reopen {0}`. Before that, take any load back to where it was picked up, and clear it. By default the next robot does not repeat the other finished stops",
                     names::task(*task),
                     names::robot(*robot)
                 );

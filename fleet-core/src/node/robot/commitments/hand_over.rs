@@ -1,4 +1,4 @@
-//! When a task that goes on where it was left may pass to another robot, and when it must wait for this one (B5).
+//! Work whose end is open, and tasks with which another robot has gone on (B5).
 
 use alloc::string::String;
 
@@ -6,40 +6,9 @@ use super::{Commitments, Own, Stage};
 use crate::context::Context;
 use crate::ids::TaskId;
 use crate::ledger::Commitment;
-use crate::ledger::commitment::WorkReport;
 use crate::limits::shortened_to;
-use crate::load::Load;
 use crate::message::News;
 use crate::place::Place;
-
-impl Own {
-    /// Whether a pick, a drop or an action is announced, and its end is not reported.
-    pub(super) fn has_open_effect(&self) -> bool {
-        self.announces_effect(&self.commitment.report)
-    }
-
-    fn announces_effect(&self, report: &WorkReport) -> bool {
-        let has_effect = self
-            .task
-            .as_ref()
-            .is_some_and(|task| task.has_effect_at(report.stops_done as usize));
-        report
-            .work
-            .is_some_and(|change| change != Load::ZERO || has_effect)
-    }
-
-    /// Whether another robot could go on from this `report`, whatever becomes of this robot afterwards.
-    pub(super) fn can_hand_over(&self, report: &WorkReport) -> bool {
-        // A body without a watchdog may go on by itself, until it has said that it has failed and stands.
-        let stops =
-            self.has_watchdog || (matches!(report.left, Some(News::Failed(_))) && report.work.is_none());
-        let task = self.task.as_ref().filter(|task| task.is_done_once());
-        stops
-            && !self.announces_effect(report)
-            && report.load.fits(&Load::ZERO)
-            && task.is_some_and(|task| task.can_change_robots_at(report.stops_done as usize))
-    }
-}
 
 impl Commitments {
     /// Whether a pick, a drop or an action is announced for `task`, and its end is not reported.

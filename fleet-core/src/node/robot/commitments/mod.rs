@@ -6,12 +6,14 @@
 
 mod hand_over;
 mod outcome;
+mod own;
 mod witnesses;
 
 use alloc::string::ToString;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
+use self::own::{Own, Stage};
 use super::tasks::{Held, Tasks};
 use crate::context::Context;
 use crate::epoch::Epoch;
@@ -44,97 +46,6 @@ pub(super) struct Commitments {
     /// The witnesses of earlier builds, which keep no commitments.
     earlier: SortedSet<NodeId>,
     next_send: Repeat,
-}
-
-/// A commitment, and what only this process knows of it.
-#[derive(Clone, PartialEq, Eq, Hash, Debug)]
-struct Own {
-    commitment: Commitment,
-    task: Option<Arc<Task>>,
-    /// Whether the robot claims the task for this commitment.
-    is_held: bool,
-    /// `false` in a fleet whose witnesses keep no commitments: nobody could clear it there.
-    is_shared: bool,
-    /// Whether the witnesses are known to have nothing newer.
-    is_confirmed: bool,
-    /// Whether it is over, and a majority knows.
-    is_noted: bool,
-    stage: Stage,
-    /// Whether this process has said that the body stops by itself.
-    has_watchdog: bool,
-    /// Whether this process has made the commitment without a load, and the body has never begun any of its work.
-    is_untouched: bool,
-    /// Whether this process will not claim the task again.
-    has_given_up: bool,
-    /// The highest epoch of the task that the robot has heard of.
-    barrier: Epoch,
-    /// Since when the witnesses say that another robot has the task.
-    taken_since: Option<Time>,
-    next_claim: Repeat,
-}
-
-/// What this process knows of the work that the commitment announces.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-enum Stage {
-    /// Another process has announced it, and may have finished it.
-    Unknown,
-    NotBegun,
-    /// The body has begun it, and has not finished it.
-    Begun,
-}
-
-impl Own {
-    fn new(commitment: Commitment) -> Self {
-        Own {
-            barrier: Epoch::ZERO,
-            commitment,
-            task: None,
-            is_held: false,
-            is_shared: true,
-            is_confirmed: false,
-            is_noted: false,
-            stage: Stage::Unknown,
-            has_watchdog: false,
-            is_untouched: false,
-            has_given_up: false,
-            taken_since: None,
-            next_claim: Repeat::default(),
-        }
-    }
-
-    /// Whether it is not over, and the robot does not claim its task.
-    fn waits(&self) -> bool {
-        !self.is_held && !self.commitment.is_over()
-    }
-
-    fn is_over(&self) -> bool {
-        !self.is_held && self.commitment.is_over()
-    }
-
-    /// Whether no process has ever begun any of its work.
-    fn is_only_announced(&self) -> bool {
-        self.is_untouched
-            && self.stage == Stage::NotBegun
-            && self.commitment.stops_done() == self.commitment.first_stop
-    }
-
-    /// Whether nobody knows if a pick, a drop or an action has happened, or if the team has begun.
-    fn is_in_doubt(&self) -> bool {
-        self.stage == Stage::Unknown && self.would_be_in_doubt()
-    }
-
-    /// Whether it would be in doubt after a restart.
-    fn would_be_in_doubt(&self) -> bool {
-        let commitment = &self.commitment;
-        let has_team = self.task.as_ref().is_some_and(|task| !task.team().is_empty());
-        self.has_open_effect() || (has_team && commitment.stops_done() == 0)
-    }
-
-    fn may_go_on(&self) -> bool {
-        let commitment = &self.commitment;
-        let is_ended = self.has_given_up || commitment.is_released || commitment.is_cleared;
-        commitment.task().is_some() && !is_ended && !self.is_in_doubt()
-    }
 }
 
 /// Starting, and how things stand.

@@ -10,6 +10,7 @@ use crate::ids::{NodeId, TaskId};
 use crate::ledger::Commitment;
 use crate::ledger::commitment::{CommitmentMessage, KIND};
 use crate::message::Heard;
+use crate::node::robot::news::FinalNews;
 use crate::node::robot::tasks::{Held, Tasks};
 use crate::output::Event;
 use crate::quorum::Quorum;
@@ -20,7 +21,7 @@ use crate::transport::{Class, Destination};
 
 impl Commitments {
     /// Sends what no majority has stored. While a commitment waits, the robot also asks what has become of it.
-    pub(in crate::node::robot) fn send(&mut self, tasks: &Tasks, cx: &mut Context<'_>) {
+    pub(in crate::node::robot) fn send(&mut self, tasks: &Tasks, news: &FinalNews, cx: &mut Context<'_>) {
         if !self.next_send.has_come(cx.now.time) {
             return;
         }
@@ -31,7 +32,11 @@ impl Commitments {
             return;
         }
         let lacking = told().filter(|own| own.waits() && own.task.is_none() && !own.commitment.is_released);
+        let unstored = told()
+            .filter_map(|own| own.commitment.task())
+            .filter(|_| !is_stored);
         let message = CommitmentMessage::Store {
+            results: news.latest_results(unstored, cx.config.limits.message() / 2),
             boot: self.boot,
             ask: self.ask,
             commitments: told().map(|own| own.commitment.clone()).collect(),

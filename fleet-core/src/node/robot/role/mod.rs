@@ -226,11 +226,16 @@ impl RobotRole {
     }
 
     fn heard(&mut self, from: NodeId, heard: &Heard, cx: &mut Context<'_>) {
+        // This comes first, because the same answer may complete a grant.
+        for (task, stops_done) in &heard.progress {
+            self.work.skip_finished_stops(*task, *stops_done, cx);
+        }
         self.work.take_answer(from, heard, cx);
         self.heartbeats.pace_by(from, heard, self.work.tasks(), cx);
         self.bidder.forget_before(from, heard.open_from);
         for (task, order) in &heard.orders {
             self.work.obey_order(*task, *order, cx);
+            self.work.give_back_if_overdue(cx);
         }
         if self.service.set_drain(heard.drain.into()) {
             self.hand_over_waiting(cx);

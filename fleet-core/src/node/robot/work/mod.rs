@@ -444,10 +444,6 @@ impl Work {
     /// Takes what a witness's answer to a heartbeat says of leases, news and teams.
     pub(super) fn take_answer(&mut self, from: NodeId, heard: &Heard, cx: &mut Context<'_>) {
         self.commitments.see_build(from, heard, &self.tasks, cx);
-        // This comes first, because the same answer may complete a grant.
-        for (task, stops_done) in &heard.progress {
-            self.skip_finished_stops(*task, *stops_done, cx);
-        }
         for (task, refusal) in self.tasks.count_answer(from, heard, cx.now.time) {
             self.commitments.refused(task, refusal, cx);
             self.not_granted(task, refusal, cx);
@@ -490,7 +486,6 @@ impl Work {
             self.forfeit(task, Forfeit::Paused, cx);
         } else if order.stops() {
             self.motion.stop(task, StopReason::Paused, cx);
-            self.give_back_if_overdue(cx);
         }
     }
 

@@ -8,7 +8,7 @@ use super::Work;
 use crate::context::{Context, Moment};
 use crate::load::Load;
 use crate::message::Forfeit;
-use crate::overrun::Overrun;
+use crate::overrun::{Overrun, pause_holds_up};
 use crate::sorted::Sort;
 use crate::task::{Priority, Task};
 use crate::time::Time;
@@ -42,16 +42,22 @@ impl Work {
     }
 
     /// Whether the robot stands still with a begun task that people have paused. Nobody knows for how long.
-    fn is_paused(&self) -> bool {
+    pub(in super::super) fn is_paused(&self) -> bool {
+        self.paused_task().is_some()
+    }
+
+    fn paused_task(&self) -> Option<&Held> {
         let next = self.plan.next_task().and_then(|task| self.tasks.get(task));
-        next.is_some_and(|held| held.has_begun() && held.order().paused)
+        next.filter(|held| held.has_begun() && held.order().paused)
     }
 
     /// Whether the robot leaves `task` to others, because it is overdue for too long or stands still with a paused task.
     pub(in super::super) fn is_overdue_for(&self, task: &Task, now: Time) -> bool {
-        let holds_up =
-            |overrun: Overrun| overrun.holds_up(task, self.priority_of(task), self.interruptible_work());
-        (self.is_paused() && task.robot().is_none()) || self.overrun(now).is_some_and(holds_up)
+        let (priority, begun) = (self.priority_of(task), self.interruptible_work());
+        (self.is_paused() && pause_holds_up(task, priority, begun))
+            || self
+                .overrun(now)
+                .is_some_and(|overrun| overrun.holds_up(task, priority, begun))
     }
 
     /// Gives back the tasks that wait behind a paused task, or have waited long enough behind the task in hand. The most
@@ -80,7 +86,7 @@ impl Work {
 
     /// If the robot has begun the task in hand and may interrupt it now, the priority of that task.
     pub(in super::super) fn interruptible_work(&self) -> Option<Priority> {
-        let held = self.in_hand()?;
+        let held = self.in_hand().or_else(|| self.paused_task())?;
         let is_allowed = held.task().may_be_interrupted_at(held.stops_done()? as usize);
         (is_allowed && self.commitments.aboard() == Load::ZERO).then(|| self.priority_of(held.task()))
     }

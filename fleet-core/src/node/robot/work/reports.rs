@@ -39,6 +39,11 @@ impl Work {
                     .add_result(&StopResult::new(task, stop as usize, epoch, text.clone()));
                 return Ok(self.end_stop_late(task, cx));
             }
+            (Report::InDoubt(reason), Some(_)) if !is_owned => {
+                self.note_doubt(task, reason.clone(), cx);
+                self.give_up(task, Forfeit::Application, cx);
+                return Ok(Reported::Accepted);
+            }
             (Report::StopDone, Some(_)) => return Ok(self.end_stop_late(task, cx)),
             _ => {}
         }

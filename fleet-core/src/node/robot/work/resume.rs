@@ -61,7 +61,7 @@ impl Work {
             }
         }
         self.commitments.follow(&self.tasks, here, cx);
-        self.commitments.send(&self.tasks, cx);
+        self.commitments.send(&self.tasks, &self.news, cx);
     }
 
     pub(in super::super) fn clear_load(&mut self, task: Option<TaskId>, cx: &mut Context<'_>) -> bool {
@@ -73,7 +73,12 @@ impl Work {
     }
 
     /// A witness says that this many stops of a claimed task are finished. The offer of the task may have said less.
-    pub(super) fn skip_finished_stops(&mut self, task: TaskId, stops_done: u32, cx: &mut Context<'_>) {
+    pub(in super::super) fn skip_finished_stops(
+        &mut self,
+        task: TaskId,
+        stops_done: u32,
+        cx: &mut Context<'_>,
+    ) {
         let has_owned = self.tasks.has_owned(task, cx.now.time);
         let Some(held) = self
             .tasks

@@ -323,8 +323,11 @@ impl Commands {
 
     fn remember(&mut self, stop: WorkAt, outcome: Outcome, is_wanted: bool) {
         self.outcomes.retain(|(other, _)| other.task != stop.task);
-        self.outcomes.push_front((stop, outcome.clone()));
-        self.outcomes.truncate(REMEMBERED);
+        // The robot loop learns of wanted work at once, and then only a load can outlast a person's decision.
+        if stop.changes_load || !is_wanted {
+            self.outcomes.push_front((stop, outcome.clone()));
+            self.outcomes.truncate(REMEMBERED);
+        }
         if is_wanted {
             self.end_work(outcome);
         }

@@ -2,9 +2,6 @@
 
 use std::process::Command;
 
-use fleet_core::{Body, Place, Pose, Progress, Task, Time};
-use fleet_zenoh::site::{self, Joiner, RobotMap, Settings};
-
 use super::Site;
 use crate::processes::{Process, outside_of_fleets};
 

@@ -146,11 +146,13 @@ impl AsyncBody for Scanner {
 
 #[test]
 fn whoever_runs_a_task_learns_how_its_work_has_ended() {
-    let (site, runtime) = (Site::new("alone-ends", 1, false, ""), runtime());
-    let joiner = Joiner::read(site.file("r1", "toml"), "r1").unwrap();
+    let (site, runtime) = (Site::new("alone-ends", 4, false, ""), runtime());
+    let _witnesses = Vec::from_iter((1..=3).map(|k| site.start_robot(k)));
+    let joiner = Joiner::read(site.file("r4", "toml"), "r4").unwrap();
     let robot = runtime.block_on(joiner.spawn(Scanner)).unwrap();
     let task = |name: &str| NewTask::at(0.0, 0.0).named(name);
-    let run = |name| robot.run(task(name).build().unwrap()).wait(LONG);
+    let own = |task: NewTask| Task::new(task.build().unwrap().into_spec().only_for(robot.me())).unwrap();
+    let run = |name| robot.run(own(task(name))).wait(LONG);
     assert_eq!(run("scan").unwrap().results[0].text(), "scan");
     let end = run("empty").unwrap().phase;
     assert!(
@@ -162,13 +164,13 @@ fn whoever_runs_a_task_learns_how_its_work_has_ended() {
     let slow = task("slow")
         .priority(Priority::Low)
         .lasting(Duration::from_secs(600));
-    let slow = slow.build().unwrap().interruptible(1).unwrap();
+    let slow = own(slow).interruptible(1).unwrap();
     let id = slow.id();
     robot.submit(slow).wait(LONG).unwrap();
     until("the slow task runs", || {
         matches!(robot.status(id).wait(LONG).unwrap().phase, Phase::Running(_)).then_some(())
     });
-    let urgent = task("urgent").priority(Priority::Critical).build().unwrap();
+    let urgent = own(task("urgent").priority(Priority::Critical));
     assert_eq!(robot.run(urgent).wait(LONG).unwrap().phase, Phase::Done);
     assert_eq!(robot.end(id).wait(LONG).unwrap().results[0].text(), "slow");
 

@@ -84,6 +84,9 @@ impl Body {
     }
 }
 
+/// The recorded commands contain their tasks, which had this default.
+const FORMER_DEFAULT: &str = "on_loss_with_load = 'retry'\n";
+
 /// Starts a robot with these `flags`, and plays the transcript of `recording` to it.
 fn replay(fleet: &Fleet, socket: &SocketPath, recording: &str, flags: &[&str]) -> (Process, Body) {
     let mut command = fleet.command("robot");
@@ -126,7 +129,11 @@ fn replay(fleet: &Fleet, socket: &SocketPath, recording: &str, flags: &[&str]) -
 
 #[test]
 fn a_body_gets_the_recorded_commands_for_its_recorded_lines() {
-    let fleet = Fleet::with("recorded-body", 0, &text(&format!("{BODY}/settings.toml")));
+    let fleet = Fleet::with(
+        "recorded-body",
+        0,
+        &(FORMER_DEFAULT.to_owned() + &text(&format!("{BODY}/settings.toml"))),
+    );
     let socket = SocketPath::new("recorded-body");
     let _running = replay(&fleet, &socket, BODY, &["--actions", "pick,drop"]);
 
@@ -148,7 +155,11 @@ fn a_body_gets_the_recorded_commands_for_its_recorded_lines() {
 fn a_body_with_a_size_gets_its_leeway_and_growing_drives_also_after_a_blocked_one() {
     let map = recorded(TRAFFIC_BODY).join("corner.toml");
     let settings = text(&format!("{TRAFFIC_BODY}/settings.toml"));
-    let fleet = Fleet::with("recorded-leeway", 0, &format!("map = {map:?}\n{settings}"));
+    let fleet = Fleet::with(
+        "recorded-leeway",
+        0,
+        &format!("{FORMER_DEFAULT}map = {map:?}\n{settings}"),
+    );
     let socket = SocketPath::new("recorded-leeway");
     let _running = replay(&fleet, &socket, TRAFFIC_BODY, &["--at", "0.75,0.75"]);
     until("it is done", || (fleet.task("errand").0 == "done").then_some(()));
