@@ -116,7 +116,7 @@ pub(crate) struct Args {
     #[arg(long, help_heading = "Storm")]
     pub(crate) plan_based: bool,
 
-    /// Make deliveries of most tasks with several stops. --resources does that too.
+    /// Make deliveries of most tasks with several stops, and let many go through their stops three times.
     #[arg(long, help_heading = "Storm")]
     pub(crate) loads: bool,
 

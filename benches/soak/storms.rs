@@ -54,7 +54,7 @@ pub(crate) fn draw(args: &Args, seed: u64) -> Box<dyn Case> {
     if args.resources {
         storm = storm.with_resources();
     } else if args.loads {
-        storm = storm.with_loads();
+        storm = storm.with_loads().with_rounds();
     }
     if let Some(invited) = args.invited {
         storm.config.limits.invited = invited as usize;

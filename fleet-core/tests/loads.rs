@@ -15,7 +15,7 @@ fn storm(seed: u64, strategy: Strategy) -> Storm {
         strategy,
         ..Scale::SMALL
     };
-    Storm::draw(seed, scale).with_loads()
+    Storm::draw(seed, scale).with_loads().with_rounds()
 }
 
 #[test]

@@ -55,7 +55,7 @@ pub enum Allocator {
 /// How urgency follows from a task.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Debug, ValueEnum)]
 pub enum UrgencyChoice {
-    /// The priority class, and one class more for every ten minutes waited: nothing starves.
+    /// The priority class, and then the time waited. Lower classes get a share of the work.
     #[default]
     #[value(name = "urgency-based", alias = "ageing")]
     Ageing,

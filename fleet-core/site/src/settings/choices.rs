@@ -91,7 +91,7 @@ pub enum Algorithm {
 #[cfg_attr(feature = "clap", derive(clap::ValueEnum))]
 #[non_exhaustive]
 pub enum Scheme {
-    /// The priority class, and one class more for every ten minutes waited: nothing starves.
+    /// The priority class, and then the time waited. Lower classes get a share of the work.
     #[default]
     UrgencyBased,
     /// The priority class alone.

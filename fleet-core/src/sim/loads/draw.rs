@@ -9,6 +9,7 @@ use crate::task::{Assurance, OnLoss, TaskSpec};
 /// Keeps these draws apart from those of the storm itself.
 const STREAM: u64 = 0x6c6f_6164_6c6f_6164;
 const CAPACITY: f64 = 10.0;
+const ROUNDS: usize = 3;
 
 impl Storm {
     /// Makes deliveries of most exclusive tasks with several stops. Each fills a robot or half of it. Half of them have the
@@ -33,6 +34,25 @@ impl Storm {
             let drop = if drops.chance(0.5) { last } else { pickup + 1 };
             (spec.stops[pickup].load, spec.stops[drop].load) = (load, Load::ZERO - load);
             spec.on_loss = random.pick(&[OnLoss::Retry, OnLoss::Resume, OnLoss::Resume, OnLoss::Ask]);
+            *task = task.with_spec(spec).expect("valid");
+        }
+        self
+    }
+
+    /// Lets each task with the default `on_loss` go through its stops three times, so that robots are often lost between
+    /// finished picks, drops and actions. Half of the tasks without a load are [independent](OnLoss::Independent).
+    #[must_use]
+    pub fn with_rounds(mut self) -> Self {
+        let tasks = self.tasks.iter_mut().map(|(_, task)| task);
+        for (k, task) in tasks
+            .filter(|task| task.is_done_once() && task.team().is_empty())
+            .enumerate()
+        {
+            let mut spec = TaskSpec::from(task.clone());
+            spec.stops = spec.stops.repeat(ROUNDS);
+            if k % 2 == 0 && !task.has_load() {
+                spec.on_loss = OnLoss::Independent;
+            }
             *task = task.with_spec(spec).expect("valid");
         }
         self

@@ -23,7 +23,7 @@ pub(super) fn reopen(asker: &Asker, tasks: &[String], json: bool) -> Result<(), 
     let answer = asker.ask(&Reopen::new(tasks.to_vec()))?;
     show::answer(&answer, json, |answer| {
         for task in &answer.reopened {
-            outln!("{task} goes to another robot, when the lease of its robot is over");
+            outln!("{task} is open to all robots again, when the lease of its robot is over");
         }
     });
     for load in &answer.stranded {

@@ -7,6 +7,8 @@ use fleet_core::{Event, Node, OnLoss, Phase, RobotId, Task, TaskId, UtcTime};
 use fleet_site::protocol::{self, StopResult, StrandedLoad, TaskEvent};
 use ring::digest::{SHA256, digest};
 
+use super::log::Log;
+use super::stored::Stored;
 use crate::names;
 use crate::site::Site;
 
@@ -22,6 +24,8 @@ pub(super) enum TaskUpdate {
         phase: Phase,
         robot: Option<RobotId>,
         results: Vec<StopResult>,
+        /// The stop at which the robot has begun, while the node has its commitment.
+        first_stop: Option<usize>,
     },
     Stranded(Box<fleet_core::ledger::Commitment>),
 }
@@ -60,20 +64,22 @@ impl TaskUpdate {
             phase: phase.clone(),
             robot,
             results: StopResult::all(node, id),
+            first_stop: first_stop(node, id, robot),
         })
     }
 
     /// Returns all events that have led here, in their order. A node may skip phases, so those before the latest count too.
-    pub(super) fn events(self, site: &Site, at: UtcTime) -> Vec<TaskEvent> {
-        let map = site.map();
-        let (id, task, phase, robot, results) = match self {
+    pub(super) fn events(self, log: &Log, site: &Site, at: UtcTime) -> Vec<TaskEvent> {
+        let (map, since) = (site.map(), self.since());
+        let (id, task, phase, robot, results, first_stop) = match self {
             TaskUpdate::Task {
                 id,
                 task,
                 phase,
                 robot,
                 results,
-            } => (id, task, phase, robot, results),
+                first_stop,
+            } => (id, task, phase, robot, results, first_stop),
             TaskUpdate::Stranded(load) => {
                 let stranded = |task| {
                     let mut event = new_event("stranded", task, Some(load.robot()), None, at);
@@ -95,8 +101,17 @@ impl TaskUpdate {
         let stop = |(k, stop): (usize, protocol::Stop)| {
             let mut event = new_event("stop", id, robot, Some(k), at);
             if is_handed_over {
-                // The robot may have taken the task over after this stop, which then has its event already.
-                event.id = new_event("stop", id, None, Some(k), at).id;
+                // The robot may have taken the task over after this stop, which then has its event already. But once a load
+                // is cleared, it repeats the pick of another robot.
+                let shared = new_event("stop", id, None, Some(k), at);
+                let is_repeated = first_stop.is_some_and(|first| first <= k)
+                    && log
+                        .latest(&shared.id)
+                        .is_some_and(|earlier| earlier.event.robot != event.robot)
+                    && log.has(&Stored::new(shared.clone(), since));
+                if !is_repeated {
+                    event.id = shared.id;
+                }
             }
             (event.location, event.action, event.load) = (stop.location, stop.action, stop.load);
             event.result = results
@@ -117,6 +132,12 @@ impl TaskUpdate {
         }
         events
     }
+}
+
+fn first_stop(node: &Node, task: TaskId, robot: Option<RobotId>) -> Option<usize> {
+    let mut all = node.commitments().into_iter();
+    let own = all.rfind(|one| one.task() == Some(task) && Some(one.robot()) == robot)?;
+    Some(own.first_stop() as usize)
 }
 
 /// A stop keeps the name of a place that has been moved or removed, unless another place is there now.

@@ -4,6 +4,7 @@ use fleet_core::{Event, TaskId, Turn, UtcTime};
 use fleet_site::protocol::TaskEvent;
 
 use super::loads::Carried;
+use super::log::Log;
 use super::progress::TaskUpdate;
 use super::steps::Step;
 use super::stored::Stored;
@@ -103,10 +104,10 @@ impl Seen {
         }
     }
 
-    pub(super) fn events(self, site: &Site, at: UtcTime) -> Vec<Stored> {
+    pub(super) fn events(self, log: &Log, site: &Site, at: UtcTime) -> Vec<Stored> {
         let since = self.since();
         let events = match self {
-            Seen::TaskUpdate(update) => update.events(site, at),
+            Seen::TaskUpdate(update) => update.events(log, site, at),
             Seen::Step(step) => vec![step.event(at)],
             Seen::Carried(carried) => carried.events(site, at),
             Seen::Order(event) => vec![*event],

@@ -172,7 +172,7 @@ impl Writer {
             Seen::Carried(load) if load.clearing.is_some() => self.take_clearing(&load, at),
             Seen::Carried(load) if load.is_cleared() => self.cleared.push_back((Instant::now(), at, load)),
             seen => {
-                let events = seen.events(&self.views.site, at).into_iter();
+                let events = seen.events(self.feed.log(), &self.views.site, at).into_iter();
                 self.waiting
                     .extend(events.filter(|event| !self.feed.log().has(event)));
             }

@@ -100,7 +100,7 @@ impl Notices {
                         .unwrap_or_default();
                     let reason = reason.escape_debug();
                     warn!(
-                        "{reason}: nobody knows where the load of {task} is, so the robot gives the task back"
+                        "{reason}: nobody knows how much of the work on {task} is done, so the robot leaves the task"
                     );
                     continue;
                 }

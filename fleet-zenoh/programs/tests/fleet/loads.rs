@@ -122,6 +122,34 @@ fn a_failed_safety_check_leaves_a_delivery_to_a_person_where_the_site_says_so() 
     });
 }
 
+#[track_caller]
+fn until_events(client: &Client, what: &str, stops_and_robots: &Value) {
+    until_ok(what, || {
+        let (_, answer) = client.answer("GET", &format!("events?what={what}"), &Value::Null);
+        let events = answer["events"].as_array().into_iter().flatten();
+        let found = Value::from_iter(events.map(|event| json!([event["stop"], event["robot"]])));
+        (found == *stops_and_robots).then_some(()).ok_or(answer)
+    });
+}
+
+#[test]
+fn a_pick_that_another_robot_repeats_after_a_clearing_has_an_event_of_its_own() {
+    let mut fleet = with_slow_robot("load-repeated", CARRIERS);
+    let client = Client::of(&mut fleet, &[]);
+    load(&fleet, None);
+    kill(fleet.robots.remove(0));
+    fleet.robots.push(fleet.start_robot(2));
+    for command in [&["clear", "robot-1", "box"][..], &["reopen", "box"]] {
+        until(command[0], || fleet.ctl(command).status.success().then_some(()));
+    }
+    until_done(&fleet);
+    until_events(
+        &client,
+        "stop",
+        &json!([[0, "robot-1"], [0, "robot-2"], [1, "robot-2"]]),
+    );
+}
+
 #[test]
 fn by_default_another_robot_goes_on_after_the_last_drop_and_each_stop_is_booked_once() {
     let mut fleet = with_slow_robot("load-resumed", CARRIERS);
@@ -137,12 +165,7 @@ fn by_default_another_robot_goes_on_after_the_last_drop_and_each_stop_is_booked_
     until_done(&fleet);
     let expected = json!([[0, "robot-1"], [1, "robot-1"], [2, "robot-2"], [3, "robot-2"]]);
     for what in ["stop", "load"] {
-        until_ok(what, || {
-            let (_, answer) = client.answer("GET", &format!("events?what={what}"), &Value::Null);
-            let events = answer["events"].as_array().into_iter().flatten();
-            let found = Value::from_iter(events.map(|event| json!([event["stop"], event["robot"]])));
-            (found == expected).then_some(()).ok_or(answer)
-        });
+        until_events(&client, what, &expected);
     }
 }
 
