@@ -67,7 +67,7 @@ pub struct Config {
     /// What the fleet minimises: the prices of a metre, a second, a joule and lateness.
     pub objective: Objective,
     /// How the urgency of a task follows from its priority, its times and its waiting time. Robots do the most urgent
-    /// task first. Default: by priority, and one class higher for each ten minutes that the task waits.
+    /// task first. Default: by priority and then by age, with a share of the work for lower priorities.
     pub scheme: Scheme,
     /// How the coordinator awards tasks under [`Strategy::Centralized`]. Default: by auction.
     pub scheduling: Scheduling,

@@ -182,7 +182,7 @@ fn a_job_that_is_never_given_back_is_begun_anew() {
     assert_eq!(site.overdue, 1);
 
     // The thread has answered after all, so it gets the next jobs.
-    for task in orders(480).into_iter().skip(240) {
+    for task in orders(480).skip(240) {
         site.chief.turn(site.now, &mut site.map).submit(task).unwrap();
     }
     assert!(with_thread(&mut site) > 0);

@@ -40,8 +40,8 @@ pub struct SettingsFile {
     /// `plan-based`, there are *no bids* (see `docs/src/auction.md#by-plan-instead-of-bids`). The default is
     /// `auction-based`.
     pub algorithm: Option<Algorithm>,
-    /// Which task goes first. `urgency-based` orders tasks by priority, and counts a task one class higher for each ten
-    /// minutes that it has waited. `fixed-classes` orders them by priority alone, `earliest-due` by `due`, and `slack`
+    /// Which task goes first. `urgency-based` orders tasks by priority and then by age, and gives lower priorities
+    /// a share of the work. `fixed-classes` orders them by priority alone, `earliest-due` by `due`, and `slack`
     /// by `due` minus the service time. The default is `urgency-based`.
     pub priority: Option<Scheme>,
     /// The names or UUIDs of one, three or five orchestrators. If they reach the robots equally well, the first *leads*

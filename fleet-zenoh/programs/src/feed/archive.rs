@@ -4,7 +4,7 @@
 //!
 //! | name | format | content |
 //! |---|---|---|
-//! | `<feed>-<since>-<until>-<number>.events`, `.index` | 2 | a [segment](super::segment) |
+//! | `<feed>-<since>-<until>-<number>.events`, `.index` | 2, and 3 for the index | a [segment](super::segment) |
 //! | `<since>-<until>-<mark>.jsonl` | 1 | a header, and an event of the history in each line. No cursor reaches these |
 
 use std::fs::{self, File};
@@ -17,6 +17,7 @@ use std::time::Duration;
 use fleet_encryption::{Encryptor, End, Keys, Kind, decrypt};
 use fleet_files::durable;
 
+use super::cursor::Cursor;
 use super::line::Row;
 use super::seen::Scope;
 use super::segment::{self, Index, Rows};
@@ -160,6 +161,24 @@ impl Archive {
         bytes.map(index).transpose()
     }
 
+    /// Makes the index of `part` anew from its entries, if `index` has an older format. A damaged segment keeps the old one.
+    pub(super) fn upgrade(&self, part: &Part, index: Index, remember: Duration) -> Index {
+        let read = || {
+            self.rows(part)
+                .ok()??
+                .after(Cursor::default(), |_| true)
+                .collect::<Option<Vec<_>>>()
+        };
+        let rows = (!index.is_current()).then(read).flatten();
+        let anew = rows.map(|rows| Index::new(index.head.before.clone(), &rows, remember));
+        let Some(anew) = anew.filter(|anew| anew.head.end == index.head.end) else {
+            return index;
+        };
+        // If this fails, the next start does the work again.
+        let _ = self.write(&part.index(), &anew.encode());
+        anew
+    }
+
     /// The entries of a segment. `None` if it was deleted.
     pub(super) fn rows(&self, part: &Part) -> Result<Option<Rows>, String> {
         let rows = |text| Rows::new(text).ok_or_else(|| part.damaged());
@@ -275,7 +294,6 @@ fn failed(path: &Path, why: impl std::fmt::Display) -> String {
 pub(super) mod tests {
     use tempfile::TempDir;
 
-    use super::super::cursor::Cursor;
     use super::super::stored::tests::{DAY, event};
     use super::*;
 
@@ -352,7 +370,7 @@ pub(super) mod tests {
     }
 
     #[test]
-    fn the_first_index_is_written() {
+    fn an_index_of_format_2_is_read_and_made_anew_with_the_tasks_that_are_done() {
         let rows = [Row(
             7,
             9,
@@ -363,7 +381,17 @@ pub(super) mod tests {
             r#"{"format":2,"before":"","end":"00000007-9","kinds":["done"],"since":86402.5,"until":86402.5}"#;
         let hash = segment::hash("t done").to_be_bytes();
         let bytes = [head.as_bytes(), b"\n", &hash, &[0, 0, 0, 2, 0, 1, 0x51, 0x83]].concat();
-        assert_eq!(Index::new(Cursor::default(), &rows, DAY).encode(), bytes);
         assert_eq!(Index::decode(&bytes).unwrap().encode(), bytes);
+
+        let Trial(archive, _folder) = &Trial::new(u64::MAX);
+        let part = archive.add(&Index::decode(&bytes).unwrap(), &rows).unwrap();
+        let stored = || archive.index(&part).unwrap().unwrap();
+        let finds = |index: Index| {
+            [segment::hash("t done"), segment::hash_of_done("t")].map(|hash| index.spans(hash).count())
+        };
+        assert_eq!(finds(stored()), [1, 0]);
+        assert_eq!(finds(archive.upgrade(&part, stored(), DAY)), [1, 1]);
+        assert!(stored().encode().starts_with(br#"{"format":3,"#));
+        assert_eq!(finds(stored()), [1, 1]);
     }
 }

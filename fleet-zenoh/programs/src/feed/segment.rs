@@ -10,7 +10,8 @@ use super::cursor::{Cursor, Origin};
 use super::line::Row;
 use super::stored::Span;
 
-const FORMAT: u32 = 2;
+/// The format of an index. Format 2 has the same layout, but lacks the keys of [`hash_of_done`].
+const FORMAT: u32 = 3;
 /// The kind of the event that ends a task which was done.
 pub(super) const DONE: &str = "done";
 /// The first line of the file with the entries.
@@ -82,6 +83,10 @@ impl Index {
         Index::of(head, &keys).expect("a segment has a few thousand entries")
     }
 
+    pub(super) const fn is_current(&self) -> bool {
+        self.head.format == FORMAT
+    }
+
     /// `None` if the `keys` have too many different spans.
     fn of(head: Head, keys: &[Key]) -> Option<Self> {
         let spans = Vec::from_iter(BTreeSet::from_iter(keys.iter().map(|key| (key.1, key.2))));
@@ -133,7 +138,7 @@ impl Index {
             ((bits >> 64) as u64, (bits >> 32) as u32, bits as u32)
         };
         let keys = Vec::from_iter(keys.iter().map(key));
-        Index::of(head, &keys).filter(|index| index.head.format == FORMAT && rest.is_empty())
+        Index::of(head, &keys).filter(|index| (2..=FORMAT).contains(&index.head.format) && rest.is_empty())
     }
 }
 

@@ -131,6 +131,7 @@ impl Log {
         for part in archive.parts().into_iter().filter(|part| part.number.is_some()) {
             match archive.index(&part)? {
                 Some(index) => {
+                    let index = archive.upgrade(&part, index, remember);
                     let end = &index.head.end;
                     end.origins()
                         .for_each(|origin| state.recent.skip(origin, end.of(origin)));
