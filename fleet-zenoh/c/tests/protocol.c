@@ -266,12 +266,13 @@ static void texts_are_escaped_and_cut_between_characters(void) {
     static char text[2000];
     state.unavailable = "a\"\\\n\xc3\xa4\xff\xed\xa0\x80\xe2\x82";
     SAME(report(), quoted("'pose':null,'unavailable':'a\\u0022\\u005c\\u000a\xc3\xa4\\ufffd\\ufffd\\ufffd\\ufffd\\ufffd\\ufffd'}"));
-    memset(text, 'a', 511);
-    strcpy(text + 511, "\xc3\xa4");
+    /* What is left of a long result is still too long, so the fleet refuses it. */
+    memset(text, 'a', 519);
+    strcpy(text + 519, "\xc3\xa4");
     drive(1);
     fleet_body_done(body, &state, text);
     hear_state();
-    CHECK(strlen(hear_within(0)) == strlen("{'id':1,'is':'done','result':''}") + 511);
+    CHECK(strlen(hear_within(0)) == strlen("{'id':1,'is':'done','result':''}") + 519);
     memset(text, 1, sizeof text - 1);
     state.unavailable = text;
     for (int i = 0; i < FLEET_HEALTH_MAX; i++) state.health[i] = (fleet_health){text, FLEET_LEVEL_ERROR, text};
