@@ -170,6 +170,20 @@ fn by_default_another_robot_goes_on_after_the_last_drop_and_each_stop_is_booked_
 }
 
 #[test]
+fn the_incident_of_a_silent_robot_names_its_load_before_the_robot_is_lost() {
+    let more = "robot.capacity = [10]\ntiming = { lease = 15.0, heartbeat = 0.5 }\n";
+    let mut fleet = with_slow_robot("load-incident", more);
+    let client = Client::of(&mut fleet, &[]);
+    load(&fleet, None);
+    kill(fleet.robots.remove(0));
+    let first = until("the robot is silent", || {
+        let incidents = client.answer("GET", "incidents", &Value::Null).1.to_string();
+        incidents.contains("\"silent\"").then_some(incidents)
+    });
+    assert!(first.contains("\"stranded\""), "{first}");
+}
+
+#[test]
 fn a_load_on_a_dead_robot_is_named_until_a_person_clears_it() {
     let mut fleet = with_slow_robot("load-stranded", &format!("{CARRIERS}on_loss_with_load = 'ask'\n"));
     load(&fleet, Some("retry"));
