@@ -74,7 +74,7 @@ def try_out(copies: Copies) -> None:
     readings = re.findall(r"the camera has read (\S+)", copies.said())
     if sorted(readings) != sorted(f"gauge-{number}" for number in range(TASKS)):
         sys.exit(f"not each gauge was read once: {sorted(readings)}")
-    if "lacks the fix" in copies.said():
+    if "this build lacks" in copies.said():
         sys.exit("a copy has warned of a missing patch")
     print(f"all were replaced, and each of {TASKS} tasks was done once, in {time.monotonic() - began:.0f} s")
 

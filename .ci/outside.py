@@ -1,8 +1,9 @@
 #!/usr/bin/env python3
 """Builds the examples without a server in projects of their own, from the last commit of this repository.
 
-The argument is an empty folder for the projects. The example over TCP runs as five copies, and must say so if it lacks
-the patches of Zenoh. The async example needs no patch. It is built from git, and from the packed crates in a local registry.
+The argument is an empty folder for the projects. The example with addresses runs as five copies, with and without
+the patches of Zenoh, which only `tcp/` beyond loopback needs. The async example is built from git,
+and from the packed crates in a local registry.
 """
 
 import os
@@ -26,7 +27,7 @@ EXAMPLES = ROOT / "fleet-zenoh/examples"
 LIBRARIES = ["fleet-core", "fleet-files", "fleet-encryption", "fleet-maps", "fleet-site", "fleet-zenoh"]
 ROBOTS = 5
 PATIENCE = 120  # seconds
-WARNING = "this build lacks the fix for TCP links"
+REFUSAL = "needs a fix of Zenoh that this build lacks"
 
 
 def table(page: str, name: str) -> str:
@@ -36,7 +37,7 @@ def table(page: str, name: str) -> str:
 
 
 def create(project: Path, name: str, dependencies: str) -> None:
-    """Writes a project with the versions that this repository has locked. The program `cart` is the example over TCP."""
+    """Writes a project with the versions that this repository has locked. The program `cart` is the example with addresses."""
     if name == "cart":
         (project / "src").mkdir(parents=True)
         shutil.copy(EXAMPLES / "alone.rs", project / "src/main.rs")
@@ -82,15 +83,17 @@ def build_inspector(folder: Path, dependencies: str) -> None:
     cargo(packed, "doc", "--no-deps", *(f"--package={name}" for name in LIBRARIES))
 
 
-def run(project: Path) -> list[str]:
+def run(project: Path, protocol: str) -> list[str]:
     """Runs the copies until each has its result, and returns what they have said."""
-    addresses = [f"tcp/127.0.0.1:{free_port()}" for _ in range(ROBOTS)]
-    logs = [project / f"r{k}.log" for k in range(1, ROBOTS + 1)]
+    addresses = [f"{protocol}/127.0.0.1:{free_port()}" for _ in range(ROBOTS)]
+    folder = project / protocol
+    folder.mkdir()
+    logs = [folder / f"r{k}.log" for k in range(1, ROBOTS + 1)]
     with ExitStack() as stack:
         for k, log in enumerate(logs, 1):
             file = stack.enter_context(log.open("w", encoding="utf-8"))
             command = [str(TARGET / "debug/cart"), str(k), *addresses, *(["--found"] if k == 1 else [])]
-            copy = stack.enter_context(subprocess.Popen(command, cwd=project, stdout=file, stderr=file))
+            copy = stack.enter_context(subprocess.Popen(command, cwd=folder, stdout=file, stderr=file))
             stack.callback(copy.kill)
         deadline = time.monotonic() + PATIENCE
         while True:
@@ -109,14 +112,20 @@ def main() -> None:
     without_tokio = re.sub(r"^tokio = .*\n", "", of_inspector, flags=re.MULTILINE)
     # The page shows the patches with paths, and says to replace those if the dependency comes from git.
     patches = re.sub(r'path = "[^"]*"', f'git = "{ROOT.as_uri()}"', table("embedding.md", "patch.crates-io"))
-    for name, dependencies, warnings in [("patched", without_tokio + patches, 0), ("unpatched", without_tokio, 1)]:
+    for name, dependencies in [("patched", without_tokio + patches), ("unpatched", without_tokio)]:
         project = Path(sys.argv[1], name)
         create(project, "cart", dependencies)
         cargo(project, "build")
-        for said in run(project):
-            if said.count(WARNING) != warnings:
-                sys.exit(f"{name}: expected {warnings} warnings:\n{said}")
-        print(f"{name}: {ROBOTS} copies have their results, with {warnings} warnings each")
+        for protocol in ("quic", "tcp"):
+            for said in run(project, protocol):
+                if "this build lacks" in said:
+                    sys.exit(f"{name}: expected no warning over {protocol}:\n{said}")
+        print(f"{name}: {ROBOTS} copies have their results, with no warning")
+    # The last build has no patches, and ends before it connects.
+    command = [str(TARGET / "debug/cart"), "2", "tcp/192.0.2.1:7447", "tcp/127.0.0.1:0"]
+    said = subprocess.run(command, cwd=project, capture_output=True, text=True, timeout=PATIENCE, check=False).stderr
+    if REFUSAL not in said:
+        sys.exit(f"unpatched: expected a refusal of tcp/ beyond loopback:\n{said}")
 
 
 if __name__ == "__main__":

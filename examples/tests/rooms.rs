@@ -109,10 +109,11 @@ const LAYERS: &[(&str, &[&str])] = &[
     (
         "fleet-zenoh/src",
         &[
-            "arrivals blocklist clock own_address protocol quality tcp_fix tls_fix patches",
+            "arrivals background blocklist clock loopback own_address probe protocol quality tcp_fix tls_fix patches",
             "key runner",
-            "access certs discovery link presence spool",
-            "audit offload ros2 tls transport",
+            "access certs link presence spool",
+            "audit handshake offload ros2 tls transport",
+            "dial discovery opening",
             "settings",
             "site",
             "prelude",

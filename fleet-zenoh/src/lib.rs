@@ -6,19 +6,26 @@ pub mod access;
 mod arrivals;
 #[cfg(feature = "tls")]
 pub mod audit;
+mod background;
 mod blocklist;
 #[cfg(feature = "tls")]
 pub mod certs;
 mod clock;
+mod dial;
 mod discovery;
+#[cfg(feature = "tls")]
+mod handshake;
 pub mod key;
 pub mod link;
+mod loopback;
 pub mod offload;
+mod opening;
 mod own_address;
 mod patches;
 #[cfg(feature = "site")]
 pub mod prelude;
 mod presence;
+mod probe;
 mod protocol;
 pub mod quality;
 #[cfg(feature = "ros2")]

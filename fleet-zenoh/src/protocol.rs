@@ -2,6 +2,20 @@
 //!
 //! People write `quic/HOST:PORT` with and without certificates. Zenoh knows QUIC without them as reliable UDP.
 
+use std::fmt::Display;
+
+/// The option of an endpoint that makes Zenoh compare the host with the certificate.
+pub(crate) const CHECKS_HOST: &str = "verify_name_on_connect";
+
+/// Returns `endpoint` with one of Zenoh's options, unless it has a value for that already.
+pub(crate) fn with_option(endpoint: &str, key: &str, value: impl Display) -> String {
+    match endpoint.split_once('#') {
+        Some((_, options)) if options.contains(key) => endpoint.to_owned(),
+        Some(_) => format!("{endpoint};{key}={value}"),
+        None => format!("{endpoint}#{key}={value}"),
+    }
+}
+
 /// The two kinds of QUIC links.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Quic {

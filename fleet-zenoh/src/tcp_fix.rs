@@ -5,16 +5,14 @@ use zenoh_link_tcp::TcpConfigurator;
 /// Gives builds without the patch a fallback constant. Rust prefers the patch's inherent constant to this trait's.
 #[allow(dead_code, reason = "only builds without the patch use it")]
 trait Unpatched {
-    #[deprecated = "this build lacks the fix for TCP links, so one lost link can block the others: add fleet-zenoh/link-tcp \
-                    as zenoh-link-tcp to [patch.crates-io] of your workspace"]
     const NEVER_LINGERS: bool = false;
 }
 
 impl Unpatched for TcpConfigurator {}
 
 /// Returns whether this program was built with this project's fix for Zenoh's TCP links. Without the fix, two links whose
-/// other ends are gone make a program without certificates deaf for 10 s, and a lost link comes back later. Add this to
-/// the `Cargo.toml` of your workspace:
+/// other ends are gone make a program without certificates deaf for 10 s, so it refuses `tcp/` beyond loopback. To get
+/// the fix, add this to the `Cargo.toml` of your workspace:
 ///
 /// ```toml
 /// [patch.crates-io]

@@ -205,5 +205,7 @@ fn settings_with_which_discovery_cannot_work_are_refused() {
     let seed = refusal(|it| it.discovery.as_mut().unwrap().seeds = vec!["tcp/10.0.0.1:7447".into()]);
     assert!(seed.contains("HOST or HOST:PORT"), "{seed}");
     assert!(refusal(|it| it.mode = Mode::Client).contains("a client has only one link"));
-    assert!(refusal(|it| it.listen = vec!["quic/127.0.0.1:0".into()]).contains("quic/0.0.0.0:PORT"));
+    let trusted = refusal(|it| (it.listen, it.trusted_network) = (vec!["quic/127.0.0.1:0".into()], true));
+    assert!(trusted.contains("quic/0.0.0.0:PORT"), "{trusted}");
+    assert!(refusal(|it| it.listen = vec!["quic/127.0.0.2:0".into()]).contains("quic/127.0.0.1:PORT"));
 }

@@ -8,7 +8,7 @@ use fleet_files::text::printable;
 use zenoh::Wait;
 use zenoh::session::WeakSession;
 
-/// A session with discovery, which must be closed even if the program ends early. Otherwise others may wait for its handshakes.
+/// A session with QUIC links, which must be closed even if the program ends early. Otherwise others may wait for its handshakes.
 pub(crate) static TO_CLOSE: OnceLock<WeakSession> = OnceLock::new();
 
 fn exit(code: i32) -> ! {

@@ -12,11 +12,14 @@ mod peers;
 mod sockets;
 mod task;
 
-pub(crate) use task::open;
+pub(crate) use task::Task;
 
 use crate::FleetId;
 
 /// How a node finds the others of its fleet. Put it into [`ZenohSettings::discovery`](crate::ZenohSettings::discovery).
+///
+/// Discovery reaches other machines only with [certificates](crate::ZenohSettings), or on a
+/// [trusted network](crate::ZenohSettings::trusted_network). Otherwise it takes only seeds on loopback, and stays there.
 ///
 /// Discovery works over IPv4, and links each node with each other one. Close or drop the session before your program exits, so that
 /// no other node waits for a handshake that will never end. The links are closed in the background, half a second later.
@@ -26,6 +29,7 @@ use crate::FleetId;
 ///
 /// let mut settings = ZenohSettings::default();
 /// settings.discovery = Some(Discovery::new("boiler-house".parse()?));
+/// settings.trusted_network = true;
 /// let session = settings.open()?;
 /// # Ok::<(), Box<dyn std::error::Error>>(())
 /// ```

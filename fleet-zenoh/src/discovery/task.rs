@@ -1,138 +1,54 @@
-//! Opens a session, and runs discovery beside it for as long as it lives.
-//!
-//! Zenoh's stable interface cannot connect to an address that its settings lacked. So this uses its feature `internal`, which
-//! is one more reason why this crate depends on one exact version of Zenoh.
+//! The task that runs discovery beside a session.
 
 use std::hash::{BuildHasher, RandomState};
-use std::net::{SocketAddr, SocketAddrV4};
-use std::sync::{Mutex, mpsc};
+use std::net::{Ipv4Addr, SocketAddr, SocketAddrV4};
 use std::time::Duration;
 
 use fleet_core::Time;
 use tokio::net::lookup_host;
-use tokio::sync::oneshot;
 use tokio::task::{JoinHandle, JoinSet};
-use tokio::time::{MissedTickBehavior, interval, sleep};
+use tokio::time::{MissedTickBehavior, interval};
 use zenoh::config::Locator;
-use zenoh::internal::runtime::{Runtime, RuntimeBuilder, ZRuntime};
-use zenoh::sample::Locality;
+use zenoh::internal::runtime::Runtime;
 use zenoh::session::ZenohId;
-use zenoh::{Config, Session};
 
 use super::Discovery;
 use super::datagram::{self, Content, LONGEST, MOST_NAMED, Sender, Zid};
 use super::peers::{Action, Peers};
 use super::sockets::{Sockets, send};
+use crate::dial::Dialer;
+use crate::loopback::is_loopback;
 use crate::monotonic;
-use crate::protocol::Quic;
+use crate::protocol::{Quic, with_option};
 
 /// The time between two searches for new nodes doubles up to this, and begins anew whenever a link comes or goes.
 const LONGEST_PAUSE: Duration = Duration::from_secs(4);
 /// A node without any link searches at least this often. It is also the time between two looks at the interfaces.
 const SECOND: Duration = Duration::from_secs(1);
-/// The time that QUIC gets to tell the other ends that their handshakes have ended.
-const FAREWELL: Duration = Duration::from_millis(20);
-/// The time that a session gets for the rest of its closing, before its links end.
-const LEAVING: Duration = Duration::from_millis(500);
-
-/// Ends discovery when it is dropped, and waits up to a second for that.
-///
-/// A program often exits right after it has closed its session. If it left a handshake unfinished, the other end would accept no
-/// link for 30 s. The next program would then leave its handshake unfinished too, and so on for ever.
-struct Ending {
-    signal: Option<oneshot::Sender<()>>,
-    has_ended: Mutex<mpsc::Receiver<()>>,
-}
-
-impl Drop for Ending {
-    fn drop(&mut self) {
-        drop(self.signal.take());
-        if let Ok(has_ended) = self.has_ended.get_mut() {
-            let _ = has_ended.recv_timeout(SECOND);
-        }
-    }
-}
-
-/// Opens a session with `config`. The node asks for lost links after each `retry`, and connects by this kind of `quic`.
-pub(crate) fn open(
-    config: Config,
-    discovery: &Discovery,
-    quic: Quic,
-    retry: Duration,
-) -> zenoh::Result<Session> {
-    ZRuntime::Application.block_in_place(async {
-        let port = discovery.port;
-        let sockets = {
-            let _within = ZRuntime::Net.enter();
-            Sockets::bind(port)
-                .map_err(|error| format!("discovery cannot use the UDP port {port}: {error}"))?
-        };
-        let mut runtime = RuntimeBuilder::new(config).build().await?;
-        let session = zenoh::session::init(runtime.clone().into()).await?;
-        if let Err(error) = runtime.start().await {
-            let _ = runtime.close().await;
-            return Err(error);
-        }
-        let listens_at = |locator: &Locator| quic.port_of(locator.as_str());
-        let me = Sender {
-            fleet: hash(discovery, quic),
-            zid: runtime.zid().to_le_bytes(),
-            port: sockets.own.local_addr()?.port(),
-            link_port: runtime.get_locators().iter().find_map(listens_at).unwrap_or(0),
-        };
-        let task = Task {
-            discovery: discovery.clone(),
-            quic,
-            retry,
-            runtime,
-            sockets,
-            me,
-            peers: Peers::new(me, retry, RandomState::new().hash_one(me.zid)),
-            attempts: JoinSet::new(),
-            lookups: discovery.seeds.iter().map(|_| None).collect(),
-            next_look: Time::ZERO,
-            next_search: Time::ZERO,
-            pause: retry,
-            searches: 0,
-            most_linked: 0,
-        };
-        let ((signal, is_closed), (end, has_ended)) = (oneshot::channel(), mpsc::channel());
-        ZRuntime::Net.spawn(async move {
-            let runtime = task.run(is_closed).await;
-            sleep(FAREWELL).await;
-            let _ = end.send(());
-            // A session does not close a runtime that it was given. It still needs the runtime's tables to take back what it has declared.
-            sleep(LEAVING).await;
-            let _ = runtime.close().await;
-        });
-        // Zenoh has no hook for the end of a session, but it drops the callbacks of all subscribers then.
-        let ending = Ending {
-            signal: Some(signal),
-            has_ended: Mutex::new(has_ended),
-        };
-        let unused = session
-            .declare_subscriber("discovery")
-            .allowed_origin(Locality::SessionLocal);
-        unused.callback(move |_| _ = &ending).background().await?;
-        Ok(session)
-    })
-}
+/// People are told of so many machines whose nodes differ in having certificates.
+const MOST_MISFITS: usize = 16;
 
 /// FNV-1a of the fleet's name and of the kind of link, since nodes with and without certificates cannot be linked.
-fn hash(discovery: &Discovery, quic: Quic) -> u64 {
+fn hash(discovery: &Discovery, is_secure: bool) -> u64 {
     let bytes = discovery.fleet.to_string().into_bytes().into_iter();
     let step = |hash: u64, byte: u8| (hash ^ u64::from(byte)).wrapping_mul(0x100_0000_01b3);
     bytes
-        .chain([u8::from(quic == Quic::Secure)])
+        .chain([u8::from(is_secure)])
         .fold(0xcbf2_9ce4_8422_2325, step)
 }
 
-struct Task {
+pub(crate) struct Task {
     discovery: Discovery,
     quic: Quic,
     retry: Duration,
     runtime: Runtime,
+    /// Opens the links of a node that stays on loopback. Zenoh's own call would bind their sockets to all interfaces.
+    on_loopback: Option<Dialer>,
     sockets: Sockets,
+    /// The hash that nodes of this fleet have if they differ from this one in having certificates.
+    misfit: u64,
+    /// The machines of such nodes that people were told of.
+    misfits: Vec<Ipv4Addr>,
     me: Sender,
     peers: Peers,
     /// Each attempt to connect ends with the node, its address, and whether there is a link.
@@ -156,15 +72,53 @@ async fn connect(runtime: &Runtime, zid: Zid, locator: Option<Locator>) -> bool 
 }
 
 impl Task {
-    /// Returns the runtime when the session closes, and all attempts to connect have ended.
-    async fn run(mut self, mut is_closed: oneshot::Receiver<()>) -> Runtime {
+    /// Binds the sockets, for which it needs a Tokio runtime. The node asks for lost links after each `retry`.
+    pub(crate) fn new(
+        runtime: &Runtime,
+        discovery: &Discovery,
+        on_loopback: Option<Dialer>,
+        quic: Quic,
+        retry: Duration,
+    ) -> zenoh::Result<Self> {
+        let port = discovery.port;
+        let sockets = Sockets::bind(port, on_loopback.is_some())
+            .map_err(|error| format!("discovery cannot use the UDP port {port}: {error}"))?;
+        let listens_at = |locator: &Locator| quic.port_of(locator.as_str());
+        let me = Sender {
+            fleet: hash(discovery, quic == Quic::Secure),
+            zid: runtime.zid().to_le_bytes(),
+            port: sockets.own.local_addr()?.port(),
+            link_port: runtime.get_locators().iter().find_map(listens_at).unwrap_or(0),
+        };
+        Ok(Task {
+            discovery: discovery.clone(),
+            quic,
+            retry,
+            runtime: runtime.clone(),
+            on_loopback,
+            sockets,
+            misfit: hash(discovery, quic != Quic::Secure),
+            misfits: Vec::new(),
+            me,
+            peers: Peers::new(me, retry, RandomState::new().hash_one(me.zid)),
+            attempts: JoinSet::new(),
+            lookups: discovery.seeds.iter().map(|_| None).collect(),
+            next_look: Time::ZERO,
+            next_search: Time::ZERO,
+            pause: retry,
+            searches: 0,
+            most_linked: 0,
+        })
+    }
+
+    /// Runs until it is dropped, which also ends its attempts to connect.
+    pub(crate) async fn run(mut self) {
         let (clock, mut rounds) = (monotonic(), interval(self.retry));
         rounds.set_missed_tick_behavior(MissedTickBehavior::Delay);
         // The extra byte tells a datagram that is too long.
-        let [mut of_shared, mut of_own] = [[0; LONGEST + 1]; 2];
+        let [mut of_shared, mut of_own, mut of_all] = [[0; LONGEST + 1]; 3];
         loop {
             tokio::select! {
-                _ = &mut is_closed => break,
                 _ = rounds.tick() => self.begin_round(clock()).await,
                 Ok((length, from)) = self.sockets.shared.recv_from(&mut of_shared) => {
                     self.receive(&of_shared[..length], from, true, clock());
@@ -172,13 +126,14 @@ impl Task {
                 Ok((length, from)) = self.sockets.own.recv_from(&mut of_own) => {
                     self.receive(&of_own[..length], from, false, clock());
                 }
+                Some((length, from)) = self.sockets.broadcast(&mut of_all) => {
+                    self.receive(&of_all[..length], from, false, clock());
+                }
                 Some(Ok((zid, address, is_linked))) = self.attempts.join_next() => {
                     self.end_attempt(zid, address, is_linked, clock());
                 }
             }
         }
-        self.attempts.shutdown().await;
-        self.runtime
     }
 
     async fn begin_round(&mut self, now: Time) {
@@ -220,8 +175,11 @@ impl Task {
         self.next_search = now + self.pause.min(longest);
         (self.pause, self.searches) = ((self.pause * 2).min(LONGEST_PAUSE), self.searches.wrapping_add(1));
 
-        self.sockets
-            .announce(&datagram::encode(&self.me, &Content::Announcement));
+        let announcement = datagram::encode(&self.me, &Content::Announcement);
+        self.sockets.announce(&announcement);
+        if self.discovery.seeds.iter().any(|seed| is_loopback(seed)) {
+            self.sockets.announce_here(&announcement);
+        }
         let question = datagram::encode(&self.me, &self.peers.question(MOST_NAMED, now));
         if let Some(k) = self.searches.checked_rem(linked.len()) {
             send(&self.sockets.own, &question, linked[k].1);
@@ -254,7 +212,11 @@ impl Task {
         let (SocketAddr::V4(from), Some((sender, content))) = (from, datagram::decode(bytes)) else {
             return;
         };
-        match self.peers.receive(from, sender, content, now) {
+        let action = match sender.fleet == self.misfit {
+            true => self.note_misfit(*from.ip(), &content),
+            false => self.peers.receive(from, sender, content, now),
+        };
+        match action {
             Some(Action::Reply(answer)) => {
                 // A firewall lets a reply pass only from the port that was asked.
                 let socket = if is_on_shared {
@@ -266,11 +228,39 @@ impl Task {
             }
             Some(Action::Connect(zid, address)) => {
                 let (runtime, locator) = (self.runtime.clone(), self.quic.endpoint(&address.to_string()));
-                self.attempts
-                    .spawn(async move { (zid, address, connect(&runtime, zid, locator.parse().ok()).await) });
+                let on_loopback = self.on_loopback.clone();
+                self.attempts.spawn(async move {
+                    let Some(dialer) = on_loopback else {
+                        return (zid, address, connect(&runtime, zid, locator.parse().ok()).await);
+                    };
+                    if !connect(&runtime, zid, None).await {
+                        let _ = dialer.connect(with_option(&locator, "bind", "127.0.0.1:0")).await;
+                    }
+                    (zid, address, connect(&runtime, zid, None).await)
+                });
             }
             None => {}
         }
+    }
+
+    /// Tells people of a node that can never be linked with this one. The answer lets that node tell its people too.
+    fn note_misfit(&mut self, machine: Ipv4Addr, content: &Content) -> Option<Action> {
+        if self.misfits.len() < MOST_MISFITS && !self.misfits.contains(&machine) {
+            self.misfits.push(machine);
+            let (its, own) = match self.quic {
+                Quic::Secure => ("no certificate", "one"),
+                Quic::Plain => ("a certificate", "none"),
+            };
+            tracing::warn!(
+                "a node of this fleet at {machine} has {its}, and this one has {own}, so they get no link: \
+                 give each node its certificate with tls.folder, --certs or FLEET_CERTS"
+            );
+        }
+        let answer = Content::Answer {
+            token: 0,
+            nodes: Vec::new(),
+        };
+        (!matches!(content, Content::Answer { .. })).then_some(Action::Reply(answer))
     }
 
     fn end_attempt(&mut self, zid: Zid, address: SocketAddrV4, is_linked: bool, now: Time) {

@@ -45,7 +45,7 @@ type OnStep<T> = Box<dyn FnMut(&T, Duration) + Send>;
 /// use fleet_zenoh::{Runner, Seat, ZenohSettings, ZenohTransport, monotonic};
 ///
 /// let mut settings = ZenohSettings::default();
-/// settings.listen = vec!["tcp/0.0.0.0:7447".into()];
+/// settings.listen = vec!["quic/127.0.0.1:7447".into()];
 /// let session = settings.open()?;
 ///
 /// let id = NodeId::from_u128(100);

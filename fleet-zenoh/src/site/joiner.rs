@@ -19,7 +19,6 @@ use tracing::{error, warn};
 use super::access::AccessList;
 use super::fleet::{Board, Reporter};
 use super::given_names::GivenNames;
-use super::handshake::wrong_certificate;
 use super::links::Neighbours;
 use super::map::{self, Follower, OnMap, Planner, RobotMap};
 use super::member::{Member, Network};
@@ -31,6 +30,8 @@ use crate::{FleetId, Runner, Seat, Tls, ZenohSettings, ZenohTransport, monotonic
 
 /// How long each step may take when a robot that nobody answers looks at the orchestrators' certificates.
 const HANDSHAKE: Duration = Duration::from_secs(2);
+/// The only seed of a robot without settings.
+const THIS_MACHINE: &str = "127.0.0.1";
 
 type OnEvent = Box<dyn FnMut(&Event, &mut Turn<'_>) + Send>;
 type OnStep = Box<dyn FnMut(&Metered<ZenohTransport>, Duration) + Send>;
@@ -74,9 +75,10 @@ pub struct Joiner {
 
 impl Joiner {
     /// Prepares the robot with this `name`, which can do these `actions`, for a `fleet` without servers and without a settings
-    /// file. The robot finds the others on the local network, and waits until a person has [founded](Fleet::found) the fleet.
+    /// file. The robot finds the others on this machine, and waits until a person has [founded](Fleet::found) the fleet.
     ///
-    /// It has no certificate, so use this only on a network that you trust. Its journal is in the folder `fleet-data`.
+    /// It has no certificate, so it reaches other machines only [on a trusted network](Self::on_trusted_network). Its journal
+    /// is in the folder `fleet-data`.
     ///
     /// # Errors
     /// If a name is not valid, and as [`new`](Self::new).
@@ -84,12 +86,13 @@ impl Joiner {
         let mut file = SettingsFile::default();
         (file.fleet, file.robot.id) = (Some(fleet.to_owned()), Some(name.to_owned()));
         file.robot.actions = actions.iter().map(|action| (*action).to_owned()).collect();
-        (file.link.discover, file.succession.require_founding) = (true, true);
+        file.link.seeds = vec![THIS_MACHINE.to_owned()];
+        file.succession.require_founding = true;
         Joiner::of(&Settings::of(file)?)
     }
 
     /// Prepares the robot with this `name` from a settings file, which all robots of a fleet can share. The variables
-    /// `FLEET_CERTS` and `FLEET_KEY_FILE` override the file.
+    /// `FLEET_CERTS`, `FLEET_KEY_FILE` and `FLEET_TRUSTED_NETWORK` override the file.
     ///
     /// # Errors
     /// If the file cannot be read, and as [`of`](Self::of).
@@ -180,6 +183,19 @@ impl Joiner {
         })
     }
 
+    /// Declares that every machine on the network may give orders to the fleet, as `link.trusted_network` does. The robot may then
+    /// listen and discover beyond this machine without a certificate.
+    ///
+    /// A robot that has looked for others only on this machine, as a [named](Self::named) one does, now uses multicast too.
+    #[must_use]
+    pub fn on_trusted_network(mut self) -> Self {
+        self.link.trusted_network = true;
+        if let Some(discovery) = &mut self.link.discovery {
+            discovery.multicast |= discovery.seeds == [THIS_MACHINE];
+        }
+        self
+    }
+
     /// Returns the robot's certificate, if it has one.
     pub const fn tls(&self) -> Option<&Tls> {
         self.link.tls.as_ref()
@@ -245,7 +261,7 @@ impl Joiner {
             && !self.node.config().is_witness(id.node())
         {
             error!(
-                "link.connect: is missing, so this robot has no address of an orchestrator, and gets no tasks: give --connect tcp/HOST:PORT"
+                "link.connect: is missing, so this robot has no address of an orchestrator, and gets no tasks: give --connect quic/HOST:PORT"
             );
         }
         let session = session::open(&self.link, stop).map_err(|text| Error::new(ErrorKind::Link, text))?;
@@ -273,8 +289,9 @@ impl Joiner {
 
             if matches!(&event, Event::Joined { heard, .. } if heard.is_empty()) && link.tls.is_some() {
                 let link = link.clone();
-                let look =
-                    move || wrong_certificate(&link, HANDSHAKE).inspect(|why| warn!("link.connect: {why}"));
+                let look = move || {
+                    session::wrong_certificate(&link, HANDSHAKE).inspect(|why| warn!("link.connect: {why}"))
+                };
                 // Without a thread there is only this hint less.
                 let _ = thread::Builder::new().spawn(look);
             }

@@ -20,7 +20,6 @@ mod error;
 mod first_witnesses;
 mod fleet;
 mod given_names;
-mod handshake;
 mod holdouts;
 mod joiner;
 mod keys;
@@ -81,10 +80,9 @@ pub mod shared {
     }
     pub mod session {
         pub use crate::site::given_names::GivenNames;
-        pub use crate::site::handshake::wrong_certificate;
         pub use crate::site::session::{
             NAMES, certificate, check_holder, holder, of_robot, of_site, open, rights, take_fleet,
-            warn_of_missing_address, zenoh,
+            warn_of_missing_address, wrong_certificate, zenoh,
         };
     }
     pub mod traffic {
@@ -120,7 +118,8 @@ pub fn log_to_stderr() {
 }
 
 /// Runs `body` as a robot of the site that the file `settings` describes, until `stop` is set. The robot then
-/// [drains](Member::drain) and leaves. The variables `FLEET_CERTS` and `FLEET_KEY_FILE` override the file.
+/// [drains](Member::drain) and leaves. The variables `FLEET_CERTS`, `FLEET_KEY_FILE` and `FLEET_TRUSTED_NETWORK`
+/// override the file.
 ///
 /// # Errors
 /// If the settings, the certificate or the journal cannot be used, or as [`Member::end`].

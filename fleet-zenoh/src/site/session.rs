@@ -2,6 +2,7 @@
 
 use std::sync::Once;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
 
 use fleet_core::NodeId;
 use fleet_core::orders::Rights;
@@ -19,11 +20,23 @@ pub const NAMES: &str = "holders.names";
 /// Opens a session. A client waits for its first link, and says so, until `stop` is set.
 pub fn open(link: &ZenohSettings, stop: &AtomicBool) -> Result<Session, String> {
     static SAID: Once = Once::new();
+    if link.discovery.is_some() && link.is_closed() && link.config().is_ok() {
+        tracing::info!(
+            "discovery stays on this machine. To reach others, give each a certificate, or declare the network trusted: \
+             link.trusted_network = true, or Joiner::on_trusted_network()"
+        );
+    }
     let session = link.open_unless(|| {
         SAID.call_once(|| tracing::warn!("waits for a link: nobody answers at {}", link.connect.join(", ")));
         stop.load(Ordering::Relaxed)
     });
     session.map_err(|error| format!("link: {error}"))
+}
+
+/// Returns what is wrong with the certificate at an address that `link` connects to, and what to do. Each step of a handshake
+/// may take `within`.
+pub fn wrong_certificate(link: &ZenohSettings, within: Duration) -> Option<String> {
+    crate::handshake::first_wrong(link.tls.as_ref()?, &link.connect, within)
 }
 
 /// Returns the settings of the session of the robot `id`.
@@ -70,6 +83,7 @@ fn of_table(
         listen: table.listen.clone(),
         connect: connect.to_vec(),
         discovery,
+        trusted_network: table.trusted_network,
         ..ZenohSettings::default()
     };
     if let Some(retry) = table.retry {
@@ -83,8 +97,12 @@ fn of_table(
     settings.receive_buffer = table.receive_buffer;
     settings.tls = tls;
     check_addresses(&settings)?;
-    // Says which field no session would take.
-    settings.config().map_err(|error| match error {
+    // Says which field no session would take. Whether it may open is asked only then: a program may not use all of a shared file.
+    let Err(error) = settings.config() else {
+        return Ok(settings);
+    };
+    Err(match error {
+        crate::SettingsError::Closed { .. } | crate::SettingsError::Unpatched { .. } => return Ok(settings),
         crate::SettingsError::TooShort { field, least, is } => Wrong::new(
             format!("link.{field}"),
             format_args!("is at least {least:?}, not {is:?}"),
@@ -96,12 +114,12 @@ fn of_table(
                 "tcp" => ", or give a certificate: tls.folder, --certs, FLEET_CERTS",
                 _ => "",
             };
-            let message = format!("takes {protocol}/HOST:PORT with these settings, not '{is}'{hint}");
+            let message =
+                format!("takes quic/HOST:PORT or {protocol}/HOST:PORT with these settings, not '{is}'{hint}");
             Wrong::new(format!("link.{field}"), message)
         }
         error => Wrong::new("link", error),
-    })?;
-    Ok(settings)
+    })
 }
 
 fn discovery(site: &Settings) -> Result<Option<Discovery>, Wrong> {
@@ -127,10 +145,9 @@ fn check_addresses(link: &ZenohSettings) -> Result<(), Wrong> {
             !host.is_empty() && !host.contains('/') && port.parse::<u16>().is_ok()
         })
     };
-    let protocol = if link.tls.is_some() { "tls" } else { "tcp" };
     for (field, endpoints) in [("link.listen", &link.listen), ("link.connect", &link.connect)] {
         if let Some(wrong) = endpoints.iter().find(|endpoint| !is_address(endpoint)) {
-            let message = format!("'{wrong}' is no address: write {protocol}/HOST:PORT");
+            let message = format!("'{wrong}' is no address: write quic/HOST:PORT");
             return Err(Wrong::new(field, message));
         }
     }

@@ -14,6 +14,7 @@ pub(super) fn read_settings(path: &Path, name: Option<&str>) -> Result<Settings,
     let mut file = SettingsFile::read(path)?;
     file.key_file = env::var_os("FLEET_KEY_FILE").map(Into::into).or(file.key_file);
     file.tls = env::var_os("FLEET_CERTS").map(TlsTable::new).or(file.tls);
+    file.link.trusted_network |= env::var("FLEET_TRUSTED_NETWORK").is_ok_and(|it| it == "true" || it == "1");
     file.robot.id = name.map(Into::into).or(file.robot.id);
     if file.robot.id.is_none() {
         return Err(Wrong::new(

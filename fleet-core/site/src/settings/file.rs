@@ -134,12 +134,16 @@ pub struct LinkTable {
     /// `router` also forwards. Under `distributed` and `hybrid`, the default of orchestrators without certificates
     /// changes to `router`. The default is `peer`.
     pub mode: Option<Mode>,
-    /// Where others connect. Write `tcp/ADDRESS:PORT`, or with certificates `tls/ADDRESS:PORT`. In both cases you can
-    /// also use *QUIC* (see `fleet-zenoh/README.md#links-over-quic`), as `quic/ADDRESS:PORT`. The default is `[]`.
+    /// Where others connect, as `quic/ADDRESS:PORT`. The port is one of UDP. For a link over *TCP* (see
+    /// `fleet-zenoh/README.md#links-over-quic`), write `tcp/`, or with certificates `tls/`. The default is `[]`.
     pub listen: Vec<String>,
     /// The addresses of the orchestrators or routers to connect to. On an orchestrator, list all orchestrators in the
     /// order of `orchestrators`. A program skips its own address. The default is `[]`.
     pub connect: Vec<String>,
+    /// Whether every machine on the network may give orders. Without *certificates* (see
+    /// `docs/src/security.md#set-up-certificates`), a program listens, discovers and serves HTTP beyond loopback only if this
+    /// is set. The default is `false`.
+    pub trusted_network: bool,
     /// The seconds between two attempts to connect. The default is 0.25.
     pub retry: Option<f64>,
     /// How many seconds this program may be silent until the **other end** drops the link. If round trips take more
@@ -161,10 +165,10 @@ pub struct LinkTable {
     /// are not restored after a break. Certificates must *name addresses* (see
     /// `docs/src/security.md#set-up-certificates`). The default is `false`.
     pub gossip: bool,
-    /// The size of each socket's send buffer, in bytes. Lower it on *slow links* (see
+    /// The size of each TCP socket's send buffer, in bytes. Lower it on *slow links* (see
     /// `fleet-zenoh/README.md#slow-links`). The default is the system's.
     pub send_buffer: Option<u32>,
-    /// The size of each socket's receive buffer, in bytes. Lower it on slow links too. The default is the system's.
+    /// The size of each TCP socket's receive buffer, in bytes. Lower it on slow links too. The default is the system's.
     pub receive_buffer: Option<u32>,
     /// How many bytes are sent together. The default is 65,535.
     pub batch: Option<u16>,
@@ -189,7 +193,7 @@ impl LinkTable {
 #[serde(deny_unknown_fields)]
 #[non_exhaustive]
 pub struct TlsTable {
-    /// The folder of this program's *certificate* (see `docs/src/security.md`). By default, links use unencrypted TCP.
+    /// The folder of this program's *certificate* (see `docs/src/security.md`). By default, links are not encrypted.
     ///
     /// `fleetctl certs issue` fills it with `node.pem`, `node.key`, `authority.pem` and `access.json`.
     pub folder: PathBuf,

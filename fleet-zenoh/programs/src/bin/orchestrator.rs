@@ -10,7 +10,7 @@ use fleet_deploy::{exit, orchestrator};
 
 const EXAMPLES: &str = "\
 Examples:
-  orchestrator --id orchestrator-1 --listen tcp/127.0.0.1:7447 --http 8080   on this machine, with the live page
+  orchestrator --id orchestrator-1 --listen quic/127.0.0.1:7447 --http 8080   on this machine, with the live page
   orchestrator --id orchestrator-1 --config site.toml                        with the settings of a site";
 
 /// Gives tasks to robots, and records who owns them

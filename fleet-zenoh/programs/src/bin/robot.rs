@@ -26,11 +26,12 @@ const FLEET_FLAGS: &[&str] = &[
     "key-file",
     "map",
     "certs",
+    "trusted-network",
 ];
 
 const EXAMPLES: &str = "\
 Examples:
-  robot --id amr-1 --connect tcp/127.0.0.1:7447                a simulated robot
+  robot --id amr-1 --connect quic/127.0.0.1:7447                a simulated robot
   robot --id amr-1 --config site.toml --site park-1            the same at a named place of a site
   robot --id cart --config site.toml --body socket:cart.sock   a real robot, which your program drives";
 

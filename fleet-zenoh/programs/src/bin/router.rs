@@ -8,12 +8,12 @@ use fleet_deploy::{exit, router};
 
 const EXAMPLES: &str = "\
 Examples:
-  router --listen tcp/0.0.0.0:7447                             for the programs of one site
-  router --listen tcp/0.0.0.0:7447 --connect tcp/site-1:7447   linked to the router of another site";
+  router --listen quic/0.0.0.0:7447 --certs certs/hall            for the programs of one site
+  router --config router.toml --connect quic/site-1:7447   linked to the router of another site";
 
 /// Forwards messages between programs that have no direct link, at one site and between sites
 #[derive(Parser)]
-#[command(version, mut_args = cli::list_only(&["config", "fleet", "connect", "listen", "certs"]))]
+#[command(version, mut_args = cli::list_only(&["config", "fleet", "connect", "listen", "certs", "trusted-network"]))]
 #[command(help_template = cli::EXAMPLES_FIRST, after_help = EXAMPLES)]
 struct Args {
     #[command(flatten)]

@@ -8,11 +8,11 @@ use fleet_deploy::{exit, scheduler};
 
 const EXAMPLES: &str = "\
 Examples:
-  scheduler --config site.toml --connect tcp/127.0.0.1:7447   beside an orchestrator on this machine";
+  scheduler --config site.toml --connect quic/127.0.0.1:7447   beside an orchestrator on this machine";
 
 /// Searches for better plans, for the orchestrator that leads; without a scheduler, the orchestrator does that itself
 #[derive(Parser)]
-#[command(version, mut_args = cli::list_only(&["config", "fleet", "connect", "map", "certs"]))]
+#[command(version, mut_args = cli::list_only(&["config", "fleet", "connect", "map", "certs", "trusted-network"]))]
 #[command(help_template = cli::EXAMPLES_FIRST, after_help = EXAMPLES)]
 struct Args {
     #[command(flatten)]

@@ -57,7 +57,7 @@ impl Asker {
             settings.link.connect = listen.iter().map(|endpoint| on_this_machine(endpoint)).collect();
         }
         if !settings.link.reaches_out() {
-            let message = "connect: there is no address of an orchestrator: give --connect tcp/HOST:PORT, FLEET_CONNECT, or a settings file with link.connect";
+            let message = "connect: there is no address of an orchestrator: give --connect quic/HOST:PORT, FLEET_CONNECT, or a settings file with link.connect";
             return Err(Failure::Input(message.into()));
         }
         let mut link = settings.session_of_people()?;
@@ -67,7 +67,7 @@ impl Asker {
         let within = args.timeout.unwrap_or(ANSWER);
         let holder = link.tls.as_ref().map(|tls| tls.identity().clone());
         let session = open(&link, within)?;
-        if link.discovery.is_some() {
+        if link.discovery.is_some() || link.connect.iter().any(|it| it.starts_with("quic/")) {
             let _ = crate::out::TO_CLOSE.set(session.downgrade());
         }
         let client = Client {

@@ -16,6 +16,10 @@ use crate::setup::{Common, Settings};
 use crate::{names, node};
 
 const DAY: u64 = 86_400;
+/// A certificate must name some host, or its holder cannot accept the links of discovery. No machine has this one.
+const ANY_HOST: &str = "robot.invalid";
+/// Lets programs on the machine of a server reach it over loopback.
+const OWN_HOST: &str = "127.0.0.1";
 const ADMIT: &str = "to admit it, run fleetctl certs publish. That is enough for HTTP. For Zenoh, also restart the \
     programs that it connects to, with the new access.json";
 
@@ -39,6 +43,8 @@ pub(crate) struct Certs {
 /// The commands of `fleetctl certs`.
 #[derive(Subcommand, Clone)]
 pub(crate) enum Verb {
+    /// Make a folder for each machine and person of a fleet, and the authority if there is none. Run it again to add more
+    Fleet(Holders),
     /// Create an authority for the fleet
     Init,
     /// Issue a certificate to somebody who has none
@@ -76,7 +82,7 @@ pub(crate) enum Verb {
     },
     /// List what was issued
     List,
-    /// Issue a certificate again with a new key and expiry; no program needs a restart
+    /// Issue a certificate again with a new key and expiry; only a program that listens for QUIC needs a restart
     Renew {
         #[command(flatten)]
         whose: Whose,
@@ -89,6 +95,81 @@ pub(crate) enum Verb {
     },
     /// Sign the access list and give it to the working fleet; needs the certificate of an operator
     Publish,
+}
+
+/// Who belongs to a fleet. Each is a name, after which `=` and its hosts may follow.
+#[derive(clap::Args, Clone)]
+pub(crate) struct Holders {
+    /// Orchestrators, each with the hosts under which others connect to it, as north=10.0.0.1,north.example
+    #[arg(long, value_name = "NAME=HOSTS", num_args = 1..)]
+    orchestrator: Vec<String>,
+    /// Robots. One needs hosts only if others list its address
+    #[arg(long, value_name = "NAME", num_args = 1..)]
+    robot: Vec<String>,
+    /// Routers, each with its hosts
+    #[arg(long, value_name = "NAME=HOSTS", num_args = 1..)]
+    router: Vec<String>,
+    /// People who may give all orders
+    #[arg(long, value_name = "NAME", num_args = 1..)]
+    operator: Vec<String>,
+    /// Systems that may submit tasks
+    #[arg(long, value_name = "NAME", num_args = 1..)]
+    submitter: Vec<String>,
+    /// People who may only look
+    #[arg(long, value_name = "NAME", num_args = 1..)]
+    observer: Vec<String>,
+    /// The folder that gets a folder for each of them
+    #[arg(long, value_name = "FOLDER", default_value = "certs")]
+    into: PathBuf,
+}
+
+impl Holders {
+    /// Returns the request and the folder of each holder.
+    fn requests(&self) -> Result<Vec<(Request, PathBuf)>, Failure> {
+        let mut requests = Vec::new();
+        for (role, holders) in [
+            (Role::Orchestrator, &self.orchestrator),
+            (Role::Robot, &self.robot),
+            (Role::Router, &self.router),
+            (Role::Operator, &self.operator),
+            (Role::Submitter, &self.submitter),
+            (Role::Observer, &self.observer),
+        ] {
+            for holder in holders {
+                let (name, hosts) = holder.split_once('=').unwrap_or((holder, ""));
+                let wrong = |why: String| Failure::Input(format!("--{role}: {why}"));
+                let id = names::in_certificate(role, name).map_err(|error| wrong(error.to_string()))?;
+                if requests.iter().any(|(other, _): &(Request, _)| other.id == id) {
+                    return Err(wrong(format!(
+                        "{name} is named twice: give each holder a name of its own"
+                    )));
+                }
+                let mut request = Request::new(role, &id);
+                request.hosts = hosts.split_terminator(',').map(str::to_owned).collect();
+                match role {
+                    Role::Robot if hosts.is_empty() => request.hosts.push(ANY_HOST.to_owned()),
+                    Role::Orchestrator | Role::Router if !request.hosts.iter().any(|it| it == OWN_HOST) => {
+                        request.hosts.push(OWN_HOST.to_owned());
+                    }
+                    _ => {}
+                }
+                // A name may have slashes and dots, and must not lead out of the folder.
+                let folder = if name.contains('/') || name.starts_with('.') {
+                    &id
+                } else {
+                    name
+                };
+                requests.push((request, self.into.join(folder)));
+            }
+        }
+        if requests.is_empty() {
+            let example = "--orchestrator north=10.0.0.1 --robot amr-1 amr-2 --operator anna";
+            return Err(Failure::Input(format!(
+                "name who belongs to the fleet, as {example}"
+            )));
+        }
+        Ok(requests)
+    }
 }
 
 /// The holder of a certificate.
@@ -159,10 +240,17 @@ pub(super) fn run(certs: &Certs, args: &CommandLine) -> Result<(), Failure> {
     if matches!(certs.verb, Verb::Init) {
         return init(&certs.authority, common, now, json);
     }
-    let mut authority = open(&certs.authority)?;
     names::load(&certs.authority.join(NAMES));
+    if let Verb::Fleet(holders) = &certs.verb {
+        holders.requests()?; // a mistake must leave no authority behind
+        if !certs.authority.join("authority.key").exists() {
+            Authority::init(&certs.authority, &Settings::read(common)?.fleet, now)?;
+        }
+    }
+    let mut authority = open(&certs.authority)?;
     match &certs.verb {
         Verb::Init => {}
+        Verb::Fleet(holders) => fleet(&mut authority, holders, args, now)?,
         Verb::Issue {
             whose,
             hosts,
@@ -198,7 +286,7 @@ pub(super) fn run(certs: &Certs, args: &CommandLine) -> Result<(), Failure> {
             issued(
                 &renewed,
                 into,
-                "copy node.key and node.pem over those of the holder, which needs no restart",
+                "copy node.key and node.pem over those of the holder. If it listens for QUIC, restart it before the old certificate expires",
                 json,
             );
         }
@@ -206,6 +294,72 @@ pub(super) fn run(certs: &Certs, args: &CommandLine) -> Result<(), Failure> {
         Verb::List => list(authority.list(), now, json),
     }
     names::save(&certs.authority.join(NAMES), 0).map_err(|error| crate::Wrong::new("--authority", error))?;
+    Ok(())
+}
+
+/// Issues the certificates that are missing, and gives all folders the list of all.
+fn fleet(
+    authority: &mut Authority,
+    holders: &Holders,
+    args: &CommandLine,
+    now: UtcTime,
+) -> Result<(), Failure> {
+    if let Some(other) = args
+        .common
+        .fleet
+        .as_ref()
+        .filter(|it| **it != authority.fleet().to_string())
+    {
+        let message = format!(
+            "--authority: is of the fleet {}, not of {other}: name another folder",
+            authority.fleet()
+        );
+        return Err(Failure::Input(message));
+    }
+    let (is_new, mut made) = (authority.list().is_empty(), Vec::new());
+    let issue = |(request, into): (Request, PathBuf)| {
+        match authority.issue(&request, now, &into) {
+            Ok(issued) => made.push((issued, into)),
+            Err(CertsError::Taken(has)) if has.role() == request.role => {
+                let name = holder(&has);
+                crate::out::remark(format_args!(
+                    "note: {name} keeps the certificate and the hosts that it has"
+                ));
+            }
+            Err(error) => return Err(error),
+        }
+        Ok(())
+    };
+    // The folders that were made before a failure must work too.
+    let ended = holders.requests()?.into_iter().try_for_each(issue);
+    made.iter().for_each(|(issued, into)| write_name(issued, into));
+    let root = std::fs::read(
+        made.first()
+            .map_or(&holders.into, |(_, into)| into)
+            .join("authority.pem"),
+    )
+    .ok();
+    for folder in std::fs::read_dir(&holders.into).into_iter().flatten().flatten() {
+        if root.is_some() && std::fs::read(folder.path().join("authority.pem")).ok() == root {
+            authority.access(now).write(&folder.path().join("access.json"))?;
+        }
+    }
+    ended?;
+    let values = Vec::from_iter(made.iter().map(|(issued, into)| Certificate {
+        folder: Some(into.display().to_string()),
+        ..certificate(issued, now)
+    }));
+    show::answer(&values, args.json, |_| {
+        for (issued, into) in &made {
+            outln!("{} is in {}", described(&issued.identity), into.display());
+        }
+        outln!(
+            "copy each folder to its machine, and name it there with --certs or tls.folder. Keep the authority's folder secret"
+        );
+        if !is_new && !made.is_empty() {
+            outln!("{ADMIT}");
+        }
+    });
     Ok(())
 }
 
@@ -249,7 +403,8 @@ fn validity(days: Option<u64>) -> Option<Duration> {
     days.map(|days| Duration::from_secs(days.saturating_mul(DAY)))
 }
 
-fn issued(issued: &Issued, into: &Path, advice: &str, json: bool) {
+/// Puts a long name beside the certificate, which has only its id.
+fn write_name(issued: &Issued, into: &Path) {
     let name = holder(&issued.identity);
     if issued
         .identity
@@ -260,6 +415,10 @@ fn issued(issued: &Issued, into: &Path, advice: &str, json: bool) {
         // Without the file, errors about this certificate show its id.
         let _ = std::fs::write(into.join(NAMES), name + "\n");
     }
+}
+
+fn issued(issued: &Issued, into: &Path, advice: &str, json: bool) {
+    write_name(issued, into);
     let now = issued.issued;
     let mut value = certificate(issued, now);
     value.folder = Some(into.display().to_string());

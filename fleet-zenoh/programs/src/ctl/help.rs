@@ -22,11 +22,11 @@ const GROUPS: &[Group] = &[
 const OTHERS: &str = "Other commands";
 
 /// The flags of the fleet that a command needs to reach the orchestrators.
-const FLAGS: &[&str] = &["config", "fleet", "connect", "certs"];
+const FLAGS: &[&str] = &["config", "fleet", "connect", "certs", "trusted-network"];
 
 const EXAMPLES: &str = "\
 Examples:
-  fleetctl --connect tcp/127.0.0.1:7447 status    show the robots, and count the tasks
+  fleetctl --connect quic/127.0.0.1:7447 status    show the robots, and count the tasks
   fleetctl --config site.toml submit orders.csv   submit the tasks of a table";
 
 /// Returns the command line of `fleetctl`, with its help.

@@ -137,7 +137,7 @@ impl Container<'_> {
             "labels": { "fleet-core/body": self.deployment.body(self.workload).map(literal) },
             "devices": literals(&service.devices),
             "cap_add": literals(&service.capabilities),
-            "ports": [listener.map(|listener| format!("{}:{PORT}", listener.published))],
+            "ports": [listener.map(|listener| format!("{}:{PORT}/udp", listener.published))],
             "deploy": { "resources": self.resources() },
             "restart": "always",
             "stop_grace_period": format!("{}s", self.deployment.grace),

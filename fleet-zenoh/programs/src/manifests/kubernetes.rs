@@ -156,7 +156,7 @@ fn service(workload: &Workload) -> Value {
     json!({
         "clusterIP": "None", "selector": pod::labels(workload), "publishNotReadyAddresses": workload.listens(),
         "ports": [
-            workload.listens().then(|| json!({ "name": "zenoh", "port": PORT })),
+            workload.listens().then(|| json!({ "name": "zenoh", "port": PORT, "protocol": "UDP" })),
             workload.service.health_port.map(|port| json!({ "name": "health", "port": port })),
         ],
     })

@@ -245,12 +245,11 @@ impl<'a> Deployment<'a> {
         let Some(program) = workload.service.program else {
             return workload.service.environment.clone();
         };
-        let protocol = if tls { "tls" } else { "tcp" };
         let peers = self
             .listeners()
             .into_iter()
             .filter(|peer| program == Program::Robot || peer.workload.is(Program::Orchestrator));
-        let peers: Vec<String> = peers.map(|peer| format!("{protocol}/{}", reach(&peer))).collect();
+        let peers: Vec<String> = peers.map(|peer| format!("quic/{}", reach(&peer))).collect();
         let choice =
             |key| (program != Program::Offload).then_some(self.settings.get(key)?.as_str()?.to_owned());
         let variables = [
@@ -274,7 +273,7 @@ impl<'a> Deployment<'a> {
             ),
             (
                 "FLEET_LISTEN",
-                workload.listens().then(|| format!("{protocol}/0.0.0.0:{PORT}")),
+                workload.listens().then(|| format!("quic/0.0.0.0:{PORT}")),
             ),
             ("FLEET_CONNECT", Some(peers.join(","))),
             (

@@ -12,13 +12,13 @@ use crate::{cli, say, stop};
 
 const EXAMPLES: &str = "\
 Examples:
-  offload serve --machine edge-1 --listen tcp/0.0.0.0:7450                              on a server
-  offload ask shelf.pgm --id robot-1 --placement robot-edge --connect tcp/edge-1:7450   on a robot";
+  offload serve --machine edge-1 --listen quic/0.0.0.0:7450 --certs certs/edge-1         on a server
+  offload ask shelf.pgm --id robot-1 --placement robot-edge --connect quic/edge-1:7450   on a robot";
 
 /// Finds dark objects in a robot's images on an edge server or in a cloud, and carries large files there
 #[derive(Parser)]
 #[command(version, mut_args = |flag| flag.global(true))]
-#[command(mut_args = cli::list_only(&["config", "fleet", "connect", "listen", "data", "key-file", "certs"]))]
+#[command(mut_args = cli::list_only(&["config", "fleet", "connect", "listen", "data", "key-file", "certs", "trusted-network"]))]
 #[command(help_template = cli::EXAMPLES_FIRST, after_help = EXAMPLES)]
 #[command(mut_args = cli::short_help(&["component", "id", "placement", "machine", "config", "fleet", "connect", "listen", "data", "certs"]))]
 pub struct Args {

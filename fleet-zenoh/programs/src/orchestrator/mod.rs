@@ -53,6 +53,7 @@ pub fn serve(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
     // Settings are checked before any file is written or any port is opened.
     let (at, id) = settings.as_orchestrator()?;
     backup::refuse_untrusted(&settings.data)?;
+    settings.page.check_closed(settings)?;
     let topics = Topics::of_orchestrator(settings, id)?;
     let (mut reading, map) = Reading::open(settings, &names::node(id))?;
     let map = map.as_ref();
@@ -69,6 +70,7 @@ pub fn serve(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
         tracing::warn!("{remark}");
     }
     let link = settings.session_of_orchestrator(at, id)?;
+    link.config().map_err(|error| format!("link: {error}"))?;
 
     let (tls, clock) = (link.tls.as_ref(), monotonic());
     // A new journal without this file would pass for one of an earlier build. If the folder is unfit, the journal says why.

@@ -26,8 +26,8 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 
 use fleet_live::http::{self, Server};
-use fleet_zenoh::Tls;
 use fleet_zenoh::audit::Audit;
+use fleet_zenoh::{SettingsError, Tls};
 use tracing::warn;
 
 use crate::feed::Feeds;
@@ -57,6 +57,23 @@ pub struct PageArgs {
     /// Requests a second that each user may send to the HTTP interface; halts are not limited (200 by default)
     #[arg(long, value_name = "NUMBER", env = "FLEET_HTTP_RATE", value_parser = clap::value_parser!(u32).range(1..))]
     pub http_rate: Option<u32>,
+}
+
+impl PageArgs {
+    /// Refuses to take orders from other machines without certificates, unless the network is trusted.
+    pub(crate) fn check_closed(&self, settings: &Settings) -> Result<(), String> {
+        let is_closed = settings.tls.is_none() && !settings.link.trusted_network;
+        match self
+            .http
+            .filter(|address| is_closed && !address.ip().is_loopback())
+        {
+            Some(address) => {
+                let what = format!("--http: {address}");
+                Err(SettingsError::Closed { what }.to_string())
+            }
+            None => Ok(()),
+        }
+    }
 }
 
 /// Serves the page and answers the other orchestrators, until it is dropped.
@@ -115,9 +132,6 @@ impl Page {
 }
 
 fn warn_of_mistakes(args: &PageArgs, address: SocketAddr, url: &str, tls: Option<&Tls>) {
-    if tls.is_none() && !address.ip().is_loopback() {
-        warn!("--http: without certificates, anyone who reaches {address} can give orders");
-    }
     if address.ip().is_unspecified() && args.http_url.is_none() {
         warn!(
             "--http: give --http-url too, so that browsers on other machines can change to this orchestrator"

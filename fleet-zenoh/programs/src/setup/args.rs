@@ -2,6 +2,7 @@
 
 use std::path::PathBuf;
 
+use clap::builder::BoolishValueParser;
 use clap::{Arg, Args, Command, ValueEnum};
 use fleet_site::settings::{Algorithm, Scheme, SettingsFile, Strategy, TlsTable};
 
@@ -46,7 +47,7 @@ pub struct Common {
         global = true
     )]
     pub(crate) orchestrators: Vec<String>,
-    /// Whom to connect to, as tcp/HOST:PORT, or tls/HOST:PORT with certificates
+    /// Whom to connect to, as quic/HOST:PORT
     #[arg(
         long,
         value_name = "ENDPOINTS",
@@ -55,7 +56,7 @@ pub struct Common {
         global = true
     )]
     pub(crate) connect: Vec<String>,
-    /// Where others can connect, as tcp/ADDRESS:PORT, or tls/ADDRESS:PORT with certificates
+    /// Where others can connect, as quic/ADDRESS:PORT
     #[arg(
         long,
         value_name = "ENDPOINTS",
@@ -79,6 +80,9 @@ pub struct Common {
     /// The folder with the certificate of this program, as `fleetctl certs issue` fills it
     #[arg(long, value_name = "FOLDER", env = "FLEET_CERTS", global = true)]
     pub(crate) certs: Option<PathBuf>,
+    /// Listen and discover beyond this machine without certificates; every machine on the network can then give orders
+    #[arg(long, env = "FLEET_TRUSTED_NETWORK", value_parser = BoolishValueParser::new(), global = true)]
+    pub(crate) trusted_network: bool,
 }
 
 impl Common {
@@ -111,6 +115,7 @@ impl Common {
         or(&self.key_file, &mut file.key_file);
         or(&self.map, &mut file.map);
         or(&self.zone, &mut file.zone);
+        file.link.trusted_network |= self.trusted_network;
         if let Some(folder) = self.certs.clone() {
             file.tls = Some(TlsTable::new(folder));
         }

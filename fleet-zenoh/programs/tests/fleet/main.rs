@@ -7,6 +7,7 @@ mod bodies;
 mod canaries;
 mod chaos;
 mod clocks;
+mod closed;
 mod commands;
 mod demo;
 mod discovery;
@@ -45,6 +46,7 @@ mod ports;
 mod prices;
 mod processes;
 mod python;
+mod quic;
 #[cfg(target_os = "linux")]
 mod realtime;
 mod reasons;

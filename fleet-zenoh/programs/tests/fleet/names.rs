@@ -452,17 +452,17 @@ fn a_wrong_address_is_named_without_the_words_of_zenoh() {
         (
             "fleetctl",
             format!("--connect {taken} status"),
-            "write tcp/HOST:PORT",
+            "write quic/HOST:PORT",
         ),
         (
             "fleetctl",
             "--connect tcp/127.0.0.1 status".to_owned(),
-            "write tcp/HOST:PORT",
+            "write quic/HOST:PORT",
         ),
         (
             "robot",
             format!("--id r2 --connect {taken}"),
-            "write tcp/HOST:PORT",
+            "write quic/HOST:PORT",
         ),
         (
             "orchestrator",

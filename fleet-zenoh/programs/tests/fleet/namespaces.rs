@@ -86,6 +86,8 @@ impl Network {
 
     fn within(namespace: &str, program: &Path) -> Command {
         let mut command = outside_of_fleets(Command::new("ip"));
+        // Only the machines of this test are on its network.
+        command.env("FLEET_TRUSTED_NETWORK", "true");
         // It becomes the program: a signal reaches it.
         command.args(["netns", "exec", namespace]).arg(program);
         command
@@ -129,6 +131,24 @@ impl Network {
             };
             ip(&[&["-n", &machine, "neighbour"][..], change, &["dev", "eth0"]].concat());
         }
+    }
+
+    /// Lets machine `k` send but not hear machine `other`, or lets it hear again.
+    pub(crate) fn deafen(&self, k: usize, other: usize, drops: bool) {
+        let change = if drops { "add" } else { "delete" };
+        // The two still learn each other's hardware address, since that needs no route.
+        let to = format!("10.0.0.{k}");
+        ip(&[
+            "-n",
+            &self.machine(other),
+            "rule",
+            change,
+            "to",
+            &to,
+            "ipproto",
+            "udp",
+            "blackhole",
+        ]);
     }
 
     /// Delays each packet from and to machine `k` by `delay`, and drops `percent` % of them in each direction.

@@ -236,7 +236,7 @@ fn the_three_commands_of_the_manual_start_a_site() {
     }
     until_ok("the task is done", || {
         let mut list = program("fleetctl");
-        list.args(["--connect", &format!("tcp/127.0.0.1:{port}"), "list", "--json"]);
+        list.args(["--connect", &format!("quic/127.0.0.1:{port}"), "list", "--json"]);
         let output = list.output().unwrap();
         let done = String::from_utf8_lossy(&output.stdout)
             .matches(r#""phase":"done""#)

@@ -107,7 +107,7 @@ fn two_sites_are_joined_by_routers_and_either_may_be_lost() {
         println!("whole {after:?} after {router} was killed");
         site.start(router);
         // All programs are with the other router now, so an answer by this one shows that the two are joined again.
-        let endpoint = format!("tcp/10.0.0.{}:7447", site.machine(router));
+        let endpoint = format!("quic/10.0.0.{}:7447", site.machine(router));
         until("the routers are joined", || {
             let asked = site.ctl(&["--connect", &endpoint, "status"]).output().unwrap();
             asked.status.success().then_some(())

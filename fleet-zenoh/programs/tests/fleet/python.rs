@@ -15,18 +15,22 @@ use crate::processes::{Fleet, Process, err, fed, leave_out, out, outside_of_flee
 /// Exit code of the client, if the package is missing.
 const MISSING: i32 = 4;
 
-fn python(fleet: &str, endpoint: &str) -> Command {
+pub(crate) fn client() -> Command {
     let python = env::var("FLEET_PYTHON").unwrap_or_else(|_| "python3".into());
     let mut command = outside_of_fleets(Command::new(python));
     let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("../python/fleet.py");
+    command.arg(script);
     command
-        .arg(script)
-        .args(["--fleet", fleet, "--connect", endpoint]);
+}
+
+fn python(fleet: &str, endpoint: &str) -> Command {
+    let mut command = client();
+    command.args(["--fleet", fleet, "--connect", endpoint]);
     command
 }
 
 /// Whether the package is there; says so if it is not.
-fn is_there() -> bool {
+pub(crate) fn is_there() -> bool {
     let output = python("none", "tcp/127.0.0.1:1").arg("--help").output();
     if output.is_ok_and(|output| output.status.code() != Some(MISSING)) {
         return true;

@@ -261,6 +261,8 @@ impl Running {
         command
             .current_dir(&container.root)
             .args(["--mount", "sh", "-c", enter, "sh"]);
+        // Only the containers of this test are on its network.
+        command.arg("FLEET_TRUSTED_NETWORK=true");
         command.args(&container.environment).arg(programs().join(program));
         command
     }

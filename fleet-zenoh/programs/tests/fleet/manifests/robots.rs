@@ -133,7 +133,7 @@ fn a_real_body_reaches_ros_on_its_host() {
     assert_eq!(project["orchestrator-1"]["ports"][0]["published"], "7450");
     assert_eq!(
         project["robot-1"]["environment"]["FLEET_CONNECT"],
-        "tcp/robot-1:7450"
+        "quic/robot-1:7450"
     );
     for (name, has_ros) in [("robot-1", true), ("orchestrator-1", false)] {
         let file = text(&project[name]["environment"]["FLEET_CONFIG"]).replace("/run/fleet", "compose");

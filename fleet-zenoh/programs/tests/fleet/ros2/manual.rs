@@ -19,7 +19,6 @@ fn the_commands_of_the_manual_send_a_robot_to_its_task() {
 
     let page = fs::read_to_string(PAGE)
         .unwrap()
-        .replace("0.0.0.0", "127.0.0.1")
         .replace(":7450", &format!(":{}", free_port()))
         .replace("tcp/127.0.0.1:7447", &endpoint);
     let arguments_of = |command: &str| {

@@ -120,7 +120,7 @@ fn such_links_are_replaced_between_machines() {
     }
     for protocol in super::protocols() {
         if protocol.contains("quic") {
-            println!("left out: half-dead {protocol} links: discovery lets no attempt run out");
+            println!("left out: half-dead {protocol} links: no attempt over QUIC runs out");
             continue;
         }
         let Some(site) = super::site(("shake", &protocol), 0, "", |_, robot| robot) else {

@@ -26,9 +26,10 @@ use crate::traffic::hall::{delivery, rooms};
 const PROMISED: Duration = Duration::from_millis(2_430);
 
 /// Returns the kinds of links, or those that `FLEET_LINKS` names. Programs find their QUIC links through seeds, but with
-/// `listed-quic` they have a list of addresses.
+/// `listed-quic` and `listed-quic-tls` they have a list of addresses.
 fn protocols() -> Vec<String> {
-    let named = std::env::var("FLEET_LINKS").unwrap_or_else(|_| "tcp,tls,quic,quic-tls".into());
+    let named = std::env::var("FLEET_LINKS")
+        .unwrap_or_else(|_| "tcp,tls,quic,quic-tls,listed-quic,listed-quic-tls".into());
     named.split(',').map(str::to_owned).collect()
 }
 
@@ -57,7 +58,11 @@ fn site(
     let (link, scheme) = match protocol {
         "quic" | "quic-tls" => (format!("seeds = {:?}", Vec::from_iter(hosts())), "quic"),
         _ => {
-            let scheme = protocol.trim_start_matches("listed-");
+            let scheme = if protocol.starts_with("listed-") {
+                "quic"
+            } else {
+                protocol
+            };
             let endpoints = Vec::from_iter(hosts().map(|host| format!("{scheme}/{host}:7447")));
             (format!("connect = {endpoints:?}"), scheme)
         }

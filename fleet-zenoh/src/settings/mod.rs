@@ -3,13 +3,15 @@
 use std::io;
 use std::panic::resume_unwind;
 use std::thread;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use zenoh::{Config, Session, Wait};
 
-use crate::discovery::{self, Discovery};
+use crate::discovery::Discovery;
+use crate::loopback::is_loopback;
+use crate::opening::OwnLinks;
 use crate::own_address::without_own;
-use crate::protocol::Quic;
+use crate::protocol::{CHECKS_HOST, Quic, with_option};
 #[cfg(feature = "tls")]
 use crate::tls::Tls;
 
@@ -21,15 +23,15 @@ const SHORTEST_RETRY: Duration = Duration::from_millis(1);
 /// it after 3 s, and Zenoh's own never do. Linux repeats an unanswered request after 1 and 3 s, or each second up to 5 s,
 /// and next after 7 s. So with Zenoh's links, an attempt has long succeeded at this time, or has had no answer.
 const ATTEMPT: Duration = Duration::from_millis(6500);
-/// The time of an attempt if discovery opens all links. It must never run out, for the reason above, and it need not: QUIC ends a
-/// silent handshake after 30 s, and meanwhile the other end connects instead, if this node accepts links.
+/// The time of an attempt if all links use QUIC. It must never run out, for the reason above, and it need not: QUIC ends a
+/// silent handshake after 30 s, and meanwhile this node makes another attempt, or the other end does.
 const ENDLESS_ATTEMPT: Duration = Duration::from_secs(120);
 /// The most programs that one is linked with. Zenoh's own limit is 1,000, and it refuses the next without a word.
 const SESSIONS: usize = 16_384;
 /// What a silent router has parted comes together within 3 s, and a client soon tries its next router.
 const ROUTED_ATTEMPT: Duration = Duration::from_secs(2);
-/// The option of an endpoint that makes Zenoh compare the host with the certificate.
-const CHECKS_HOST: &str = "verify_name_on_connect";
+/// How long a client waits for its first link, before it asks whether to give up.
+const FIRST_LINK: Duration = Duration::from_secs(1);
 /// The queues of the priorities that frames have.
 const QUEUES: [&str; 6] = [
     "transport/link/tx/queue/size/real_time",
@@ -51,7 +53,7 @@ const PATIENCE: u32 = 100;
 /// use fleet_zenoh::ZenohSettings;
 ///
 /// let mut settings = ZenohSettings::default();
-/// settings.connect = vec!["tcp/10.0.0.1:7447".into()];
+/// settings.connect = vec!["quic/10.0.0.1:7447".into()];
 /// let session = settings.open()?;
 /// # Ok::<(), fleet_zenoh::SettingsError>(())
 /// ```
@@ -60,14 +62,16 @@ const PATIENCE: u32 = 100;
 pub struct ZenohSettings {
     /// The part of the node in Zenoh's network. The default is [`Mode::Peer`].
     pub mode: Mode,
-    /// Addresses at which other nodes can connect, as `tcp/<address>:<port>`; with certificates `tls/<address>:<port>`.
-    /// `quic/<address>:<port>` works in both cases. Empty by default: then only [`discovery`](Self::discovery) lets other nodes
-    /// connect to this one, at a free port.
+    /// Addresses at which other nodes can connect, as `quic/<address>:<port>`. TCP is `tcp/`, or with certificates `tls/`. Beyond
+    /// loopback, these two need the [patches](crate::has_tcp_fix) of Zenoh. Empty by default: then only
+    /// [`discovery`](Self::discovery) lets other nodes connect to this one, at a free port.
     pub listen: Vec<String>,
-    /// Addresses that the node connects to, as `tcp/<host>:<port>`; with certificates `tls/<host>:<port>`. The node
-    /// skips its own address, and retries for ever if a link cannot be opened or is lost. `quic/<host>:<port>` works too, but over a radio prefer
-    /// [`discovery`](Self::discovery), which restores such a link sooner.
+    /// Addresses that the node connects to, as `quic/<host>:<port>`, or with the other protocols of [`listen`](Self::listen). The
+    /// node skips its own address, and retries for ever if a link cannot be opened or is lost.
     pub connect: Vec<String>,
+    /// Whether every machine on the network may give orders to the fleet. Without certificates, a node listens and discovers
+    /// beyond loopback only if this is set. Off by default.
+    pub trusted_network: bool,
     /// How the node finds the others of its fleet, with which it then keeps QUIC links. These need no patch of Zenoh.
     /// Only [`open`](Self::open) starts discovery: [`config`](Self::config) cannot express it. `None` by default.
     pub discovery: Option<Discovery>,
@@ -76,7 +80,7 @@ pub struct ZenohSettings {
     /// How long one attempt to connect may take. It is raised to two leases, and a client or router takes at most 2 s
     /// or two leases. Closing the session waits for an attempt that has no answer. The default is 6.5 s. An attempt
     /// that runs out during its handshake can leave the link dead: for 3 s, or [without the fix](crate::has_tcp_fix) for good.
-    /// So this limit does not apply to a node that has all of its links from [`discovery`](Self::discovery).
+    /// So if all links use QUIC, an attempt goes on after this time, and another begins beside it.
     pub attempt: Duration,
     /// Silence of this node after which the **other end** gives up the link. This node goes by the lease of the other
     /// end, so set both. At least 20 ms; the default is 1 s. Zenoh's own default is 10 s, and the router of ROS 2 has 60 s.
@@ -142,6 +146,26 @@ pub enum SettingsError {
         /// How to correct the address; may be empty.
         hint: &'static str,
     },
+    /// The node has no certificate, and its settings would let other machines reach it.
+    #[error(
+        "{what} opens the fleet to other machines, and without certificates any of them could give orders. Either give each \
+         machine a certificate: `fleetctl certs fleet`, and then --certs or tls.folder. Or, if you trust every machine on the \
+         network, add the line `trusted_network = true` under [link] (in a file without that table, `link.trusted_network = true` \
+         as its first line), or give --trusted-network"
+    )]
+    Closed {
+        /// The setting, with its value.
+        what: String,
+    },
+    /// This build lacks the patch of Zenoh that a link beyond loopback needs.
+    #[error(
+        "`{is}` needs a fix of Zenoh that this build lacks, without which a lost link can block the others or crash the program: \
+         use quic/HOST:PORT at both ends, or take fleet-zenoh/link-tcp and link-tls with [patch.crates-io]"
+    )]
+    Unpatched {
+        /// The address, or the setting that leads to such links.
+        is: String,
+    },
     /// The settings of discovery are wrong, for this reason.
     #[error("discovery {0}")]
     Discovery(String),
@@ -172,6 +196,7 @@ impl Default for ZenohSettings {
             mode: Mode::Peer,
             listen: Vec::new(),
             connect: Vec::new(),
+            trusted_network: false,
             discovery: None,
             retry: Duration::from_millis(250),
             attempt: ATTEMPT,
@@ -187,11 +212,24 @@ impl Default for ZenohSettings {
     }
 }
 
+fn insert(
+    config: &mut Config,
+    fields: impl IntoIterator<Item = (&'static str, impl AsRef<str>)>,
+) -> Result<(), SettingsError> {
+    fields.into_iter().try_for_each(|(field, value)| {
+        let inserted = config.insert_json5(field, value.as_ref());
+        inserted.map_err(|source| SettingsError::Field { field, source })
+    })
+}
+
 impl ZenohSettings {
     /// Returns the settings in Zenoh's form, for an application that adds settings of its own.
     ///
+    /// Zenoh then connects by itself. It does not ask a QUIC address first, as [`open`](Self::open) does, so a node that can send
+    /// but not hear keeps others from connecting there.
+    ///
     /// # Errors
-    /// Names the setting that is too short, has the wrong protocol, or is refused by Zenoh.
+    /// Names the setting that is too short, has the wrong protocol, opens the fleet to strangers, or is refused by Zenoh.
     pub fn config(&self) -> Result<Config, SettingsError> {
         for (field, is, least) in [
             ("lease", self.lease, SHORTEST_LEASE),
@@ -204,11 +242,9 @@ impl ZenohSettings {
         self.check_protocol()?;
         self.check_discovery()?;
         let mut config = Config::default();
-        for (field, value) in self.fields() {
-            config
-                .insert_json5(field, &value)
-                .map_err(|source| SettingsError::Field { field, source })?;
-        }
+        insert(&mut config, self.fields())?;
+        self.check_closed()?;
+        self.check_patches()?;
         Ok(config)
     }
 
@@ -234,34 +270,98 @@ impl ZenohSettings {
         {
             return Err(SettingsError::Nobody);
         }
-        crate::patches::report_for(self.listen.iter().chain(&self.connect));
-        if self.multicast || self.gossip {
-            crate::patches::report_for([if self.is_secure() { "tls/" } else { "tcp/" }]);
-        }
         let settings = ZenohSettings {
             connect: without_own(&self.connect, &self.listen),
             ..self.clone()
         };
         loop {
-            let opened = settings.try_to_open()?;
-            if opened.is_ok() || self.mode != Mode::Client || ends() {
+            let opened = settings.try_to_open(&ends)?;
+            if opened.is_ok() || self.mode != Mode::Client || settings.dials() || ends() {
                 return opened.map_err(SettingsError::Open);
             }
             thread::sleep(self.retry);
         }
     }
 
-    fn try_to_open(&self) -> Result<zenoh::Result<Session>, SettingsError> {
-        let config = self.config()?;
-        let open = || match &self.discovery {
-            Some(discovery) => discovery::open(config, discovery, self.quic(), self.retry),
-            None => zenoh::open(config).wait(),
+    fn try_to_open(&self, ends: &impl Fn() -> bool) -> Result<zenoh::Result<Session>, SettingsError> {
+        let mut config = self.config()?;
+        let (dials, is_client) = (self.dials(), self.mode == Mode::Client);
+        if dials {
+            insert(&mut config, [("connect/endpoints", "[]")])?;
+        }
+        if dials && is_client {
+            // A client without addresses would take any router that it finds.
+            insert(&mut config, [("scouting/multicast/enabled", "false")])?;
+        }
+        let own = OwnLinks {
+            discovery: self.discovery.as_ref(),
+            is_closed: self.is_closed(),
+            listed: dials.then_some(&self.connect),
+            is_client,
+            quic: self.quic(),
+            retry: self.retry,
+            attempt: self.patience(),
+            #[cfg(feature = "tls")]
+            tls: self.tls.as_ref(),
         };
-        let opened = thread::scope(|scope| {
-            let opening = thread::Builder::new().spawn_scoped(scope, open);
-            opening.map(|opening| opening.join())
-        });
-        opened?.map_or_else(|panic| resume_unwind(panic), Ok)
+        let opened = apart(|| match dials || own.discovery.is_some() {
+            true => own.open(config),
+            false => zenoh::open(config).wait(),
+        })?;
+        match opened {
+            Ok(session) if dials && is_client => {
+                while !apart(|| gets_link(&session))? {
+                    if ends() {
+                        apart(move || drop(session))?;
+                        return Ok(Err(
+                            format!("nobody answers at {}", self.connect.join(", ")).into()
+                        ));
+                    }
+                }
+                Ok(Ok(session))
+            }
+            opened => Ok(opened),
+        }
+    }
+
+    /// Whether the node must stay out of the reach of other machines.
+    pub(crate) fn is_closed(&self) -> bool {
+        !self.is_secure() && !self.trusted_network
+    }
+
+    /// Whether this crate opens the links to the listed addresses. It opens all of them or none, as it needs Zenoh's list for that.
+    fn dials(&self) -> bool {
+        self.connect.iter().any(|it| is_quic(it)) || (self.discovery.is_some() && self.is_closed())
+    }
+
+    fn check_closed(&self) -> Result<(), SettingsError> {
+        let beyond = |field: &str, all: &[String]| {
+            let first = all.iter().find(|it| !is_loopback(it));
+            first.map(|it| format!("'{it}' in `{field}`"))
+        };
+        let discovery = self.discovery.as_ref();
+        let what = beyond("listen", &self.listen)
+            .or_else(|| beyond("seeds", &discovery?.seeds))
+            .or_else(|| discovery?.multicast.then(|| "discovery by multicast".to_owned()))
+            .or_else(|| self.multicast.then(|| "`multicast`".to_owned()));
+        match what {
+            Some(what) if self.is_closed() => Err(SettingsError::Closed { what }),
+            _ => Ok(()),
+        }
+    }
+
+    fn check_patches(&self) -> Result<(), SettingsError> {
+        let listed = || self.listen.iter().chain(&self.connect).map(String::as_str);
+        // Zenoh links with any address that it learns in these ways.
+        let learns = self.multicast || (self.gossip && !listed().all(is_loopback));
+        let learned = learns.then_some(if self.is_secure() { "tls/" } else { "tcp/" });
+        let is = match crate::patches::first_refused(listed().chain(learned)) {
+            None => return Ok(()),
+            Some(is) if Some(is) != learned => is,
+            Some(_) if self.multicast => "multicast",
+            Some(_) => "gossip",
+        };
+        Err(SettingsError::Unpatched { is: is.to_owned() })
     }
 
     /// That nothing is sent in the open if there are certificates, nor refused at every try if there are none.
@@ -296,8 +396,12 @@ impl ZenohSettings {
             .seeds
             .iter()
             .find(|seed| discovery.parse_seed(seed).is_none());
-        let is_unreachable =
-            |endpoint: &&String| endpoint.starts_with("quic/") && !endpoint.starts_with("quic/0.0.0.0:");
+        // An address beyond loopback gets the refusal that names the ways out.
+        let is_unreachable = |endpoint: &&String| {
+            is_quic(endpoint)
+                && !endpoint.starts_with(self.found_at())
+                && (!self.is_closed() || is_loopback(endpoint))
+        };
         Err(SettingsError::Discovery(
             match (wrong_seed, self.listen.iter().find(is_unreachable)) {
                 _ if self.mode == Mode::Client => {
@@ -308,17 +412,37 @@ impl ZenohSettings {
                     format!("takes seeds as HOST or HOST:PORT, with a name or an IPv4 address, not '{seed}'")
                 }
                 (_, Some(endpoint)) => format!(
-                    "must accept links at all addresses: listen at quic/0.0.0.0:PORT, not at '{endpoint}'"
+                    "must accept links wherever it is found: listen at {}PORT, not at '{endpoint}'",
+                    self.found_at()
                 ),
                 (None, None) => return Ok(()),
             },
         ))
     }
 
-    /// Whether no link comes from a list of addresses, or from Zenoh's own scouting.
-    fn lists_no_address(&self) -> bool {
-        let listens_for_quic_only = self.listen.iter().all(|it| it.starts_with("quic/"));
-        self.connect.is_empty() && listens_for_quic_only && !self.multicast && !self.gossip
+    /// The start of the endpoint at which discovery accepts links.
+    fn found_at(&self) -> &'static str {
+        if self.is_closed() {
+            "quic/127.0.0.1:"
+        } else {
+            "quic/0.0.0.0:"
+        }
+    }
+
+    /// Whether the node uses QUIC, and Zenoh opens or accepts no other link.
+    fn uses_only_quic(&self) -> bool {
+        let uses_quic = self.discovery.is_some() || self.dials() || !self.listen.is_empty();
+        let connects = !self.connect.iter().all(|it| is_quic(it)) || self.multicast || self.gossip;
+        uses_quic && !connects && self.listen.iter().all(|it| is_quic(it))
+    }
+
+    /// How long an attempt to connect is waited for.
+    fn patience(&self) -> Duration {
+        let attempt = match self.mode {
+            Mode::Client | Mode::Router => self.attempt.min(ROUTED_ATTEMPT),
+            Mode::Peer => self.attempt,
+        };
+        attempt.max(self.lease.saturating_mul(2))
     }
 
     fn quic(&self) -> Quic {
@@ -332,23 +456,21 @@ impl ZenohSettings {
     /// Discovery turns off the check of the host in a certificate. A listed address keeps it.
     fn connect_endpoint(&self, endpoint: &str) -> String {
         let endpoint = self.quic().translate(endpoint);
-        match self.is_secure() && self.discovery.is_some() && !endpoint.contains(CHECKS_HOST) {
-            true => format!(
-                "{endpoint}{}{CHECKS_HOST}=true",
-                if endpoint.contains('#') { ';' } else { '#' }
-            ),
+        match self.is_secure() && self.discovery.is_some() {
+            true => with_option(&endpoint, CHECKS_HOST, true),
             false => endpoint,
         }
     }
 
     /// Where the session listens. With discovery it needs a port for QUIC, unless its certificate lets nobody connect to it.
     fn listen_endpoints(&self) -> Vec<String> {
-        let lacks_port = self.discovery.as_ref().is_some_and(|it| it.accepts)
-            && !self.listen.iter().any(|it| it.starts_with("quic/"));
+        let lacks_port =
+            self.discovery.as_ref().is_some_and(|it| it.accepts) && !self.listen.iter().any(|it| is_quic(it));
         #[cfg(feature = "tls")]
         let lacks_port = lacks_port && self.tls.as_ref().is_none_or(Tls::names_host);
         let listed = self.listen.iter().map(String::as_str);
-        let all = listed.chain(lacks_port.then_some("quic/0.0.0.0:0"));
+        let any_port = format!("{}0", self.found_at());
+        let all = listed.chain(lacks_port.then_some(any_port.as_str()));
         all.map(|endpoint| self.quic().translate(endpoint)).collect()
     }
 
@@ -371,12 +493,10 @@ impl ZenohSettings {
         // A client that tries for ever does so with the first that it is to connect to, and never comes to the others.
         let tries = if self.mode == Mode::Client { "0" } else { "-1" };
         let retry = self.retry.as_millis();
-        let attempt = match self.mode {
-            _ if self.discovery.is_some() && self.lists_no_address() => ENDLESS_ATTEMPT,
-            Mode::Client | Mode::Router => self.attempt.min(ROUTED_ATTEMPT),
-            Mode::Peer => self.attempt,
+        let attempt = match self.uses_only_quic() {
+            true => self.patience().max(ENDLESS_ATTEMPT).as_millis(),
+            false => self.patience().as_millis(),
         };
-        let attempt = attempt.max(self.lease.saturating_mul(2)).as_millis();
         let connect = Vec::from_iter(self.connect.iter().map(|it| self.connect_endpoint(it)));
         let mut fields = vec![
             ("mode", format!("{mode:?}")),
@@ -432,99 +552,37 @@ impl ZenohSettings {
     }
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn zenoh_takes_every_setting_and_keeps_it() {
-        let settings = ZenohSettings {
-            mode: Mode::Router,
-            listen: vec!["tcp/127.0.0.1:0".into()],
-            connect: vec!["tcp/10.0.0.1:7447".into(), "tcp/robot.local:7447".into()],
-            lease: Duration::from_millis(500),
-            send_buffer: Some(16_384),
-            receive_buffer: Some(8_192),
-            batch: Some(2_048),
-            ..ZenohSettings::default()
-        };
-        let config = settings.config().unwrap();
-        for (field, value) in [
-            ("mode", r#""router""#),
-            ("listen/endpoints", r#"["tcp/127.0.0.1:0"]"#),
-            (
-                "connect/endpoints",
-                r#"["tcp/10.0.0.1:7447","tcp/robot.local:7447"]"#,
-            ),
-            ("transport/link/tx/lease", "500"),
-            ("transport/link/tx/batch_size", "2048"),
-            ("transport/link/tcp/so_sndbuf", "16384"),
-            ("transport/link/tcp/so_rcvbuf", "8192"),
-            ("transport/link/tx/queue/size/real_time", "16"),
-            ("scouting/multicast/enabled", "false"),
-            ("scouting/gossip/enabled", "false"),
-        ] {
-            assert_eq!(config.get_json(field).unwrap(), value, "{field}");
-        }
-    }
-
-    #[test]
-    fn an_attempt_of_discovery_outlasts_a_silent_handshake_unless_an_address_is_listed() {
-        for (connect, time) in [(vec![], "120000"), (vec!["tcp/10.0.0.1:7447".into()], "6500")] {
-            let settings = ZenohSettings {
-                discovery: Some(Discovery::new("blue".parse().unwrap())),
-                connect,
-                ..ZenohSettings::default()
-            };
-            let config = settings.config().unwrap();
-            assert_eq!(config.get_json("transport/unicast/open_timeout").unwrap(), time);
-        }
-    }
-
-    #[test]
-    fn an_attempt_ends_long_after_a_request_and_before_the_other_end_gives_up() {
-        for (mode, lease, times) in [
-            (Mode::Peer, 1, ["6500", "7500"]),
-            (Mode::Client, 1, ["2000", "7500"]),
-            (Mode::Router, 5, ["10000", "11000"]),
-        ] {
-            let settings = ZenohSettings {
-                mode,
-                lease: Duration::from_secs(lease),
-                ..ZenohSettings::default()
-            };
-            let config = settings.config().unwrap();
-            let time = |end| config.get_json(&format!("transport/unicast/{end}_timeout"));
-            assert_eq!(["open", "accept"].map(|end| time(end).unwrap()), times);
-        }
-    }
-
-    #[test]
-    fn a_program_takes_more_sessions_than_a_large_fleet_has_robots() {
-        let config = ZenohSettings::default().config().unwrap();
-        assert_eq!(
-            config.get_json("transport/unicast/max_sessions").unwrap(),
-            "16384"
-        );
-    }
-
-    #[test]
-    fn what_cannot_be_an_address_is_named() {
-        let settings = ZenohSettings {
-            listen: vec!["nowhere".into()],
-            ..ZenohSettings::default()
-        };
-        let field = "listen/endpoints";
-        assert!(matches!(settings.config(), Err(SettingsError::Field { field: f, .. }) if f == field));
-    }
-
-    #[test]
-    fn a_lease_of_no_time_is_refused() {
-        let settings = ZenohSettings {
-            lease: Duration::ZERO,
-            ..ZenohSettings::default()
-        };
-        let refused = settings.config().unwrap_err();
-        assert_eq!(refused.to_string(), "`lease` is at least 20ms, not 0ns");
-    }
+fn is_quic(endpoint: &str) -> bool {
+    endpoint.starts_with("quic/")
 }
+
+/// Calls `work` on a thread of its own, because Zenoh panics if it must wait in a Tokio runtime of one thread.
+fn apart<T: Send>(work: impl FnOnce() -> T + Send) -> io::Result<T> {
+    let ended = thread::scope(|scope| {
+        thread::Builder::new()
+            .spawn_scoped(scope, work)
+            .map(|it| it.join())
+    });
+    ended?.map_or_else(|panic| resume_unwind(panic), Ok)
+}
+
+/// Waits a while for the first link of a client, and returns whether it has come.
+fn gets_link(session: &Session) -> bool {
+    let (info, began) = (session.info(), Instant::now());
+    while info
+        .routers_zid()
+        .wait()
+        .chain(info.peers_zid().wait())
+        .next()
+        .is_none()
+    {
+        if began.elapsed() > FIRST_LINK {
+            return false;
+        }
+        thread::sleep(Duration::from_millis(5));
+    }
+    true
+}
+
+#[cfg(test)]
+mod tests;
