@@ -2,7 +2,7 @@
 """Submits tasks to a fleet, orders and watches, from Python.
 
     pip install -r requirements.txt
-    ./fleet.py --fleet demo --connect tcp/127.0.0.1:7447 submit tasks.json
+    ./fleet.py --fleet demo --connect quic/127.0.0.1:7447 submit tasks.json
     ./fleet.py --config fleet.toml watch --until-done
 
 A question is a Zenoh query on `fleet/<fleet>/ask/<verb>/<caller>` with a JSON object. Every orchestrator answers with a JSON
@@ -24,15 +24,21 @@ from __future__ import annotations
 import argparse
 import base64
 import importlib
+import ipaddress
 import json
 import os
 import queue
 import re
+import select
 import signal
+import socket
+import struct
 import sys
+import threading
 import time
 import uuid
 from collections.abc import Iterable, Iterator, Sequence
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Callable, Dict, TypeVar
@@ -66,8 +72,12 @@ PAUSE = 0.05  # seconds between two tries
 TOO_SHORT = 0.3  # with less time left, what cannot be done yet is not asked for again
 SILENT = 2.0  # a robot that was silent for this many seconds is not waited for
 REPORT = 0.5  # seconds that the reports of bodies are waited for once all robots have confirmed a halt
+PROBE = 0.25  # seconds between two datagrams to an address that has not answered, and the time for others once one has
+SEARCH = 2.0  # seconds for which addresses are asked in one search, and between two searches
+GROUP = "239.255.70.76"  # where discovery asks by multicast
 OPEN = ("submitted", "open", "held", "running")
 LOOKS = ("list", "status", "explain", "estimate")  # what an observer may ask
+SUBMITS = ("submit", "cancel", "change")  # what a submitter may order
 URGENT = ("halt", "pause", "resume")
 NOT_LEADING = "the orchestrator that leads must do this, and none is there"
 USERS = ("note", "stops", "results", "values", "names", "why")  # below these keys, no id is replaced by its name
@@ -135,6 +145,7 @@ class Fleet:
     `connect` has the endpoints of its orchestrators, `certs` the folder of a certificate for fleets that have them, and
     `caller` the name that the audit knows; with a certificate it is the one in there. An answer is waited for `within` seconds.
     If `end` is given, a moment of `time.monotonic`, nothing takes longer. `lease` is the setting `link.lease`.
+    `seeds` are asked for the programs of the fleet, as `HOST:PORT`.
     """
 
     def __init__(
@@ -146,11 +157,44 @@ class Fleet:
         within: float = 10.0,
         end: float | None = None,
         lease: float = 1.0,
+        seeds: Iterable[str] = (),
     ) -> None:
         if MISSING:
             raise ImportError(MISSING)
         self.name, self.caller, self.certs, self.within, self.end = name, caller, certs, within, end
-        self.session = zenoh.open(settings(connect, certs, lease))
+        self._listed, self._seeds, self._lease = list(connect), list(seeds), lease
+        settings(self._listed, certs, lease)  # a wrong address is refused before it is asked
+        self._closed, self._turn = threading.Event(), threading.Lock()
+        self._former: list[zenoh.Session] = []
+        self._known = self._search(self._listed, min(SEARCH, within / 2))
+        self.session = self._open()
+        if self._seeds or len(self._known) < len(self._listed):
+            threading.Thread(target=self._follow, daemon=True).start()
+
+    def _open(self) -> zenoh.Session:
+        # The certificate of a program that was discovered may name any host.
+        return zenoh.open(settings(self._known.values(), self.certs, self._lease, checks_host=not self._seeds))
+
+    def _search(self, listed: list[str], within: float) -> dict[str, str]:
+        """What Zenoh can connect to, by endpoint. A QUIC address must answer first, as Zenoh accepts one handshake at a time."""
+        found = {endpoint: endpoint for endpoint in listed if not endpoint.startswith("quic/")}
+        found |= answering([endpoint for endpoint in listed if endpoint not in found], bool(self.certs), within)
+        return found | {endpoint: endpoint for endpoint in discovered(self.name, bool(self.certs), self._seeds, within)}
+
+    def _follow(self) -> None:
+        """Takes a new session whenever a further address answers, because Zenoh cannot add one to a session."""
+        while not self._closed.wait(SEARCH if self._known else PAUSE):
+            found = self._search([endpoint for endpoint in self._listed if endpoint not in self._known], SEARCH)
+            with self._turn:
+                if found.keys() - self._known.keys() and not self._closed.is_set():
+                    self._known = found if self._seeds else self._known | found
+                    self._former.append(self.session)
+                    self.session = self._open()
+            # Questions that were asked in the former session still get their answers.
+            if self._former and not self._closed.wait(self.within):
+                with self._turn:
+                    while self._former:
+                        self._former.pop().close()  # type: ignore[no-untyped-call]
 
     def __enter__(self: AnyFleet) -> AnyFleet:
         return self
@@ -160,7 +204,10 @@ class Fleet:
 
     def close(self) -> None:
         """Ends the session."""
-        self.session.close()  # type: ignore[no-untyped-call]
+        self._closed.set()
+        with self._turn:
+            for session in (*self._former, self.session):
+                session.close()  # type: ignore[no-untyped-call]
 
     def submit(self, tasks: Iterable[Json]) -> Json:
         """Submits `tasks`: what a majority of the orchestrators has, what was refused, and what had ended before.
@@ -384,6 +431,8 @@ class Fleet:
         """Why nobody answers, as far as that can be known."""
         if self.role() == "observer" and verb not in LOOKS:
             return f"not allowed: {self.caller} is an observer, who may not {verb}: use the certificate of an operator"
+        if self.role() == "submitter" and verb not in LOOKS + SUBMITS:
+            return f"not allowed: {self.caller} is a submitter, who may not {verb}: use the certificate of an operator"
         answers = self.replies("status", {}, max(within, 0.1), "*")
         fleets = sorted({answer["fleet"] for answer in answers if "fleet" in answer} - {self.name})
         if fleets:
@@ -447,9 +496,15 @@ class Fleet:
         """What happens, as it happens; `None` after each `quiet` seconds without news."""
         heard: queue.SimpleQueue[bytes] = queue.SimpleQueue()
         key = f"fleet/{self.name}/news/**"
-        subscriber = self.session.declare_subscriber(key, lambda sample: heard.put(sample.payload.to_bytes()))
+        session = self.session
+        subscriber = session.declare_subscriber(key, lambda sample: heard.put(sample.payload.to_bytes()))
         try:
             while True:
+                if session is not self.session:
+                    with suppress(zenoh.ZError):
+                        subscriber.undeclare()  # type: ignore[no-untyped-call]
+                    session = self.session
+                    subscriber = session.declare_subscriber(key, lambda sample: heard.put(sample.payload.to_bytes()))
                 try:
                     yield self._shown(json.loads(heard.get(timeout=quiet)))
                 except queue.Empty:
@@ -507,23 +562,126 @@ def site(config: Any, fleet: str | None, connect: Iterable[str] | None, certs: A
 
     # The file may be an orchestrator's.
     here = [own.replace("/0.0.0.0:", "/127.0.0.1:").replace("/[::]:", "/[::1]:") for own in endpoints("listen")]
-    connect = list([connect] if isinstance(connect, str) else connect or endpoints("connect") or here)
-    if not connect:
-        raise ValueError("name an orchestrator: --connect tcp/HOST:PORT, FLEET_CONNECT, or link.connect in a settings file")
+    connect = list([connect] if isinstance(connect, str) else connect or endpoints("connect"))
+    group = [GROUP] if setting("link.discover", bool) else []
+    hosts = [] if connect else [*map(str, setting("link.seeds", list) or ()), *group]
+    seeds = [host if ":" in host else f"{host}:{setting('link.discovery_port', int) or 7440}" for host in hosts]
+    if not seeds and not (connect := connect or here):
+        raise ValueError("name an orchestrator: --connect quic/HOST:PORT, FLEET_CONNECT, or link.connect in a settings file")
     fleet, caller = fleet or variable("FLEET_ID") or setting("fleet", str), caller or variable("FLEET_CALLER")
     if certs := certs or variable("FLEET_CERTS") or setting("tls.folder", str):
         fleet = fleet or json.loads(Path(certs, "access.json").read_bytes()).get("fleet")
         caller = holder(Path(certs, "node.pem"), caller)
+    is_trusted = setting("link.trusted_network", bool) or variable("FLEET_TRUSTED_NETWORK") in ("true", "1")
+    if not (certs or is_trusted or all(is_loopback(parts_of(seed)[0]) for seed in seeds)):
+        raise ValueError("link: discovery beyond this machine needs a certificate (--certs), or link.trusted_network = true")
     lease = setting("link.lease", float, int) or 1.0
-    return {"name": fleet or "fleet", "connect": connect, "caller": caller or "python", "certs": certs, "lease": lease}
+    found = {"name": fleet or "fleet", "connect": connect, "caller": caller or "python", "certs": certs, "lease": lease}
+    return found | ({"seeds": seeds} if seeds else {})
+
+
+def parts_of(endpoint: str) -> tuple[str, int, str]:
+    """The host and the port of an endpoint or a seed, and Zenoh's options after them."""
+    found = re.fullmatch(r"(?:\w+/)?\[?([^/]+?)\]?:(\d+)([?#].*)?", endpoint)
+    if not found or int(found[2]) > 0xFFFF:
+        raise ValueError(f"connect: '{endpoint}' is no address: write quic/HOST:PORT")
+    return found[1], int(found[2]), found[3] or ""
+
+
+def is_loopback(host: str) -> bool:
+    """Whether `host` is this machine, whatever a name server says."""
+    with suppress(ValueError):
+        return ipaddress.ip_address(host).is_loopback
+    return host == "localhost"
+
+
+def resolved(endpoint: str) -> list[str]:
+    """The IP addresses of an endpoint or a seed, in the order of the system."""
+    with suppress(OSError, UnicodeError):
+        return [str(found[4][0]) for found in socket.getaddrinfo(*parts_of(endpoint)[:2], type=socket.SOCK_DGRAM)]
+    return []
+
+
+def exchange(questions: dict[tuple[str, int], bytes], within: float) -> Iterator[tuple[bytes, str]]:
+    """Repeats `questions`, which may grow meanwhile, and yields each datagram that comes with its sender's IP address.
+
+    It ends after `within` seconds, or soon after the first answer, so that a dead address delays nothing.
+    """
+    sockets: dict[tuple[bool, bool], socket.socket] = {}
+    asked: dict[tuple[str, int], float] = {}
+    end = time.monotonic() + within
+    try:
+        while questions and (now := time.monotonic()) < end:
+            for (ip, port), question in list(questions.items()):
+                if now >= asked.get((ip, port), 0.0):
+                    asked[ip, port], kind = now + PROBE, (":" in ip, is_loopback(ip))
+                    with suppress(OSError):
+                        if kind not in sockets:
+                            sockets[kind] = socket.socket(socket.AF_INET6 if kind[0] else socket.AF_INET, socket.SOCK_DGRAM)
+                            sockets[kind].bind((("::1" if kind[0] else "127.0.0.1") if kind[1] else "", 0))
+                        sockets[kind].sendto(question, (ip, port))
+            for ready in select.select(list(sockets.values()), [], [], PAUSE)[0]:
+                with suppress(OSError):
+                    answer, sender = ready.recvfrom(2_048)
+                    end = min(end, now + PROBE)
+                    yield answer, sender[0]
+    finally:
+        for own in sockets.values():
+            own.close()
+
+
+def answering(endpoints: list[str], is_secure: bool, within: float) -> dict[str, str]:
+    """The QUIC endpoints that answer, each with what Zenoh must connect to.
+
+    The question is a packet of a version that no QUIC has. A listener answers that without beginning a handshake.
+    """
+    with ThreadPoolExecutor() as pool:
+        addresses = dict(zip(endpoints, pool.map(resolved, endpoints)))
+    questions, meant, found = {}, {}, {}
+    for endpoint, ips in addresses.items():
+        # Zenoh checks a certificate by the name that it is given, and tries only the first address of that name.
+        for ip in ips[:1] if is_secure else ips:
+            token = os.urandom(8)
+            questions[ip, parts_of(endpoint)[1]] = (b"\xc0\x1a\x2a\x3a\x4a" + 2 * (b"\x08" + token)).ljust(1_200, b"\0")
+            meant[token] = endpoint, ip
+    for answer, _ in exchange(questions, within):
+        if answer[1:5] == bytes(4) and answer[6:14] in meant:
+            endpoint, ip = meant[answer[6:14]]
+            host, port, options = parts_of(endpoint)
+            found[endpoint] = f"quic/{host if is_secure else ip}:{port}{options}"
+            for other in addresses[endpoint]:
+                questions.pop((other, port), None)
+    return found
+
+
+def discovered(fleet: str, is_secure: bool, seeds: list[str], within: float) -> set[str]:
+    """The endpoints of the programs that `seeds` lead to. `src/discovery/datagram.rs` describes the datagrams."""
+    number = 0xCBF29CE484222325
+    for byte in fleet.encode() + bytes([is_secure]):
+        number = (number ^ byte) * 0x100000001B3 % (1 << 64)
+    start, token = b"FLT\x01" + number.to_bytes(8, "big"), os.urandom(8)
+    question = start + b"\x01" + os.urandom(16) + bytes(4) + token + bytes(50 * 22)
+    # The first program of a machine also has the next port.
+    ports = [(ip, parts_of(seed)[1] + more) for seed in seeds for ip in resolved(seed) if ":" not in ip for more in (0, 1)]
+    questions = {address: question for address in ports if address[1] <= 0xFFFF}
+    found: dict[bytes, str] = {}
+    for answer, sender in exchange(questions, within):
+        if answer.startswith(start + b"\x02") and answer[33:41] == token and len(answer) % 22 == 41 % 22:
+            if link_port := int.from_bytes(answer[31:33], "big"):
+                found.setdefault(answer[13:29], f"quic/{sender}:{link_port}")
+            for packed, port in struct.iter_unpack("!16x4sH", answer[41:]):
+                ip = socket.inet_ntoa(packed)
+                questions[sender if is_loopback(ip) else ip, port] = question
+    return set(found.values())
 
 
 def holder(certificate: Path, caller: str | None) -> str:
     """The person whom a certificate names. Its common name is `<role>.<name>.<serial>`."""
     encoded = base64.b64decode(certificate.read_bytes().partition(b"CERTIFICATE-----")[2].partition(b"-----")[0])
-    found = re.search(rb"(?s)\x06\x03\x55\x04\x03..(?:operator|observer)\.([\w-]+)\.\d", encoded)
+    found = re.search(rb"(?s)\x06\x03\x55\x04\x03..(?:operator|submitter|observer)\.([\w-]+)\.\d", encoded)
     if not found:
-        raise ValueError(f"{certificate} is no certificate of an operator or an observer: fleetctl certs issue operator NAME")
+        roles = "an operator or an observer, nor of a submitter"
+        raise ValueError(f"{certificate} is no certificate of {roles}: fleetctl certs issue operator NAME")
     if caller not in (None, found[1].decode()):
         raise ValueError(f"the caller is '{caller}', but the certificate is of '{found[1].decode()}': leave the name out")
     return found[1].decode()
@@ -558,18 +716,26 @@ def halts_left(answer: Json, robot: str) -> list[str]:
     return [halt["name"] for halt in halts if (halt["all"] or robot in halt["robots"]) and robot not in halt["resumed"]]
 
 
-def settings(connect: Iterable[str], certs: str | Path | None = None, lease: float = 1.0) -> zenoh.Config:
+def settings(
+    connect: Iterable[str], certs: str | Path | None = None, lease: float = 1.0, *, checks_host: bool = True
+) -> zenoh.Config:
     """The settings of a session that connects to orchestrators and looks for nobody else."""
     connect = list(connect)
     for endpoint in connect:
         if not re.match(r"\w+/[^/]+:\d+($|[?#])", endpoint):
-            raise ValueError(f"connect: '{endpoint}' is no address: write {'tls' if certs else 'tcp'}/HOST:PORT")
+            raise ValueError(f"connect: '{endpoint}' is no address: write quic/HOST:PORT")
+        parts_of(endpoint)
+    if certs is None:
+        # Zenoh knows QUIC without certificates as reliable UDP.
+        plain = r"^quic/([^?#]*)(?:\?([^#]*))?"
+        connect = [re.sub(plain, lambda it: f"udp/{it[1]}?rel=1" + (f";{it[2]}" if it[2] else ""), own) for own in connect]
     config = zenoh.Config()
     fields: Json = {
         "mode": "peer",
         "connect/endpoints": connect,
         "connect/timeout_ms": -1,
         "connect/exit_on_failure": False,
+        "connect/retry": {"period_init_ms": 250, "period_max_ms": 1_000, "period_increase_factor": 2},
         "listen/endpoints": [],
         "scouting/multicast/enabled": False,
         "scouting/gossip/enabled": False,
@@ -579,12 +745,12 @@ def settings(connect: Iterable[str], certs: str | Path | None = None, lease: flo
         folder = Path(certs)
         tls = "transport/link/tls/"
         fields |= {
-            "transport/link/protocols": ["tls"],
+            "transport/link/protocols": ["tls", "quic"],
             tls + "root_ca_certificate": str(folder / "authority.pem"),
             tls + "connect_certificate": str(folder / "node.pem"),
             tls + "connect_private_key": str(folder / "node.key"),
             tls + "enable_mtls": True,
-            tls + "verify_name_on_connect": True,
+            tls + "verify_name_on_connect": checks_host,
         }
     for field, value in fields.items():
         config.insert_json5(field, json.dumps(value))
