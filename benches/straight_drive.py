@@ -114,7 +114,7 @@ def measure(programs: Path, way: tuple[Point, Point], has_control: bool, extends
         for program, *arguments in (
             ("orchestrator", "--id", "orchestrator-1", "--listen", address),
             ("robot", "--id", "cart", "--connect", address, "--body", f"socket:{folder / 'body.sock'}"),
-            ("robot", "--id", "parked", "--connect", address, "--at", "15,20"),
+            ("robot", "--id", "parked", "--connect", address, "--at", "15,20", "--body", "simulated"),
         ):
             command = [str(programs / program), "--config", "site.toml", *arguments]
             process = subprocess.Popen(command, cwd=folder, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)

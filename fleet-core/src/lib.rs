@@ -232,7 +232,8 @@ pub use message::Drain;
 pub use node::turn::Turn;
 pub use node::{
     ChangeError, ChangeId, ChargeError, ConfirmationId, CutOff, Estimate, EstimateError, EstimateId,
-    EstimatedBid, Node, Report, ReportError, RobotStatus, Subject, Succession, TaskEnd, TaskStatus,
+    EstimatedBid, Node, Report, ReportError, RobotStatus, StatedBody, Subject, Succession, TaskEnd,
+    TaskStatus,
 };
 pub use objective::{Cost, Objective, Terms};
 pub use ordered_float;

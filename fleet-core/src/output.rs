@@ -387,6 +387,15 @@ pub enum Outside {
         /// The first setting that does not fit, and why.
         why: String,
     },
+    /// Nobody has [named the body](crate::Node::state_body) of this robot, and its fleet has real ones.
+    #[error("it names no body, so it would only simulate its work, and this fleet has real robots")]
+    UnnamedBody,
+    /// This robot is one of several real ones on a map, and [nobody has said](crate::Node::require_traffic_choice) whether
+    /// traffic control keeps them apart.
+    #[error(
+        "this site has a map and several real robots, and does not say whether traffic control keeps them apart"
+    )]
+    TrafficUndecided,
     /// A robot and a coordinator have this number. The [`Driver`](crate::Driver) that came later never runs its node.
     #[error(
         "a robot and a coordinator both have the number {0}: give the coordinator a number that no robot has"

@@ -58,6 +58,23 @@ fn done_and_overlaps(summary: &Value) -> (Option<u64>, Option<u64>) {
 }
 
 #[test]
+fn overlaps_are_the_first_answer_and_the_bundled_warehouse_has_none() {
+    let first = |flags: &str| {
+        let text = simulate(&folder("first-answer"), flags).out;
+        let rows = text.lines().skip_while(|line| !line.starts_with(' ')).take(2);
+        Vec::from_iter(rows.flat_map(str::split_whitespace)).join(" ")
+    };
+    let plain = first("--no-report --duration 30");
+    assert_eq!(plain, "Collisions overlaps 0 traffic control on");
+    let ghosts = first("--no-report --duration 30 --no-traffic");
+    assert!(ghosts.ends_with("traffic control off"), "{ghosts}");
+    assert!(
+        ghosts.starts_with("Collisions overlaps ") && !ghosts.contains(" 0 "),
+        "{ghosts}"
+    );
+}
+
+#[test]
 fn the_report_has_the_size_and_the_room_of_each_robot() {
     let keys = HEAD_ON.replacen("at = [[8, 0]]", "at = [[8, 0]], radius = 0.2", 1);
     let folder = on_the_loop("rooms", &keys);

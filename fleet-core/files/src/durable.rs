@@ -81,6 +81,28 @@ pub fn owner_only() -> OpenOptions {
     options
 }
 
+/// Creates `folder` and its parents so that only their owner can enter them. Folders that exist keep their permissions.
+#[doc(hidden)]
+pub fn create_private_folder(folder: &Path) -> io::Result<()> {
+    let mut builder = fs::DirBuilder::new();
+    #[cfg(unix)]
+    std::os::unix::fs::DirBuilderExt::mode(&mut builder, 0o700);
+    builder.recursive(true).create(folder)
+}
+
+/// Takes all permissions on an open file or folder from everybody but its owner.
+#[doc(hidden)]
+#[cfg_attr(not(unix), allow(unused_variables))]
+pub fn make_private(file: &File) -> io::Result<()> {
+    #[cfg(unix)]
+    {
+        use std::os::unix::fs::PermissionsExt as _;
+        let mode = file.metadata()?.permissions().mode();
+        file.set_permissions(fs::Permissions::from_mode(mode & 0o700))?;
+    }
+    Ok(())
+}
+
 /// Makes the names in the folder of `path` durable. Only Unix systems can do that.
 #[doc(hidden)]
 pub fn sync_beside(path: &Path) -> io::Result<()> {

@@ -380,6 +380,9 @@ pub(crate) struct Robot {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(crate) loads: Vec<(String, Vec<f64>)>,
     pub(crate) abilities: Vec<String>,
+    /// The kind of body that the robot has stated, such as `simulated`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) body_kind: Option<String>,
     pub(crate) tasks: Vec<String>,
     pub(crate) silence: Option<u64>,
     pub(crate) software: Option<Software>,

@@ -119,6 +119,7 @@ function robotDetails(detail) {
       Heading: robot.at && robot.heading !== undefined && `${robot.heading}°`,
       Carries: carriedPart(detail), Capacity: detail.load_capacity && amountsText(detail.load_capacity),
       "Top speed": detail.top_speed && speed(detail.top_speed), "Plans with": speed(detail.speed) !== speed(detail.top_speed) && speed(detail.speed),
+      Body: detail.body_kind,
       Abilities: detail.abilities.filter((ability) => !isAction(ability)).join(", "),
       Actions: detail.abilities.filter(isAction).map((ability) => ability.slice(OF_ACTION.length)).join(", "),
       Link: linkText(detail.link), Tasks: taskLinks(detail.tasks),

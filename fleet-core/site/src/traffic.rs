@@ -19,6 +19,10 @@ const NAMED: usize = 5;
 #[serde(deny_unknown_fields, default)]
 #[non_exhaustive]
 pub struct TrafficTable {
+    /// Whether traffic control is on. With `false`, the other keys have no effect, and robots must avoid each other by
+    /// themselves. By default, this is `true` if the settings have the table.
+    #[serde(skip_serializing)]
+    pub enabled: Option<bool>,
     /// The radius of the disc around any robot that does not state its own, including its load. By default, this is the
     /// map's radius, or 0.22.
     pub radius: Option<f64>,

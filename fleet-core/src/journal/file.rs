@@ -45,14 +45,14 @@ pub enum FileError {
 }
 
 impl FileStorage {
-    /// Opens the file at `path`, or creates it.
+    /// Opens the file at `path`, or creates it so that only its owner can read it.
     ///
     /// # Errors
     /// If the folder does not exist, another process uses the file, or the system refuses an action.
     pub fn open(path: impl AsRef<Path>) -> Result<Self, FileError> {
         let path = resolve(path.as_ref())?;
         let lock = lock(&path)?;
-        let mut options = OpenOptions::new();
+        let mut options = owner_only();
         options.read(true).append(true).create(true);
         let file = options.open(&path).map_err(failed(&path, "open the file"))?;
         sync_folder(&path)?;
@@ -70,7 +70,7 @@ impl FileStorage {
         parts: &mut dyn Iterator<Item = Option<Vec<u8>>>,
     ) -> Result<Option<File>, FileError> {
         remove(new)?; // what a crash has left
-        let mut options = OpenOptions::new();
+        let mut options = owner_only();
         options.read(true).append(true).create_new(true);
         let mut file = options.open(new).map_err(failed(new, "create the file"))?;
         for part in parts {
@@ -141,6 +141,15 @@ fn resolve(path: &Path) -> Result<PathBuf, FileError> {
         Err(error) if error.kind() == io::ErrorKind::NotFound => Err(FileError::NoFolder(folder.into())),
         Err(error) => Err(failed(folder, "find the folder")(error)),
     }
+}
+
+/// A journal has the notes of tasks, so other users of the machine must not read it.
+fn owner_only() -> OpenOptions {
+    #[cfg_attr(not(unix), allow(unused_mut))]
+    let mut options = OpenOptions::new();
+    #[cfg(unix)]
+    std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
+    options
 }
 
 fn lock(path: &Path) -> Result<FileLock, FileError> {

@@ -48,6 +48,7 @@ use crate::strategy::Distributed;
 use crate::travel::Meter;
 use crate::urgency::PriorityScheme;
 
+pub use self::admission::bodies::StatedBody;
 pub use self::allocation::cut_off::CutOff;
 pub use self::allocation::estimates::{Estimate, EstimateError, EstimateId, EstimatedBid};
 pub use self::allocation::jobs::Job;

@@ -20,7 +20,10 @@ pub(crate) struct Disk(PathBuf);
 
 impl Disk {
     pub(crate) fn open(folder: &Path) -> io::Result<Self> {
-        fs::create_dir_all(folder)?;
+        let mut private = fs::DirBuilder::new();
+        #[cfg(unix)]
+        std::os::unix::fs::DirBuilderExt::mode(&mut private, 0o700);
+        private.recursive(true).create(folder)?;
         let disk = Disk(folder.to_owned());
         disk.repair()?;
         Ok(disk)

@@ -11,7 +11,7 @@ use std::time::Duration;
 use fleet_core::journal::Journal;
 use fleet_core::movement::Footprint;
 use fleet_core::urgency::PriorityScheme;
-use fleet_core::{Body, Driver, Event, Node, Place, PriceList, RobotId, Turn};
+use fleet_core::{Body, Driver, Event, Node, Place, PriceList, RobotId, StatedBody, Turn};
 use fleet_site::settings::{RobotTable, Settings, SettingsFile};
 use fleet_site::{Wrong, names};
 use tracing::{error, warn};
@@ -123,6 +123,10 @@ impl Joiner {
         settings.robot.footprint(Footprint::new())?;
         let id = robot.id();
         names::keep(&names::robot(id));
+        let mut settings = settings.clone();
+        settings.find_data(&format!("{}.journal", names::robot(id)))?;
+        let settings = &settings;
+        settings.data_warning().inspect(|warning| warn!("{warning}"));
         let succession = settings.succession_rules()?;
         let may_be_witness =
             settings.config.is_witness(id.node()) || (settings.is_among_robots && succession.is_some());
@@ -162,6 +166,10 @@ impl Joiner {
             traffic::control(&mut node, rules)?;
         }
         node.set_map(map.hash());
+        node.state_body(StatedBody::Real("embedded".to_owned()));
+        if settings.lacks_traffic_choice() {
+            node.require_traffic_choice();
+        }
         if let Some((_, start)) = map.with_start() {
             node.moved(Place::Point(start).into())
                 .map_err(|invalid| invalid.to_string())?;
@@ -205,6 +213,14 @@ impl Joiner {
     #[must_use]
     pub fn with_scheme(mut self, scheme: Arc<dyn PriorityScheme + Send + Sync>) -> Self {
         self.node = self.node.with_scheme(scheme);
+        self
+    }
+
+    /// Tells the fleet what this robot moves. By default that is a real body of the kind `embedded`. Say
+    /// [`Simulated`](StatedBody::Simulated) if your body moves nothing, so that the status shows it.
+    #[must_use]
+    pub fn with_stated_body(mut self, body: StatedBody) -> Self {
+        self.node.state_body(body);
         self
     }
 

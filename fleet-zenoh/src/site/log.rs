@@ -35,6 +35,12 @@ pub(super) fn event(name: &str, event: &Event) {
 /// Returns why the node with this `name` does not take part, and what to do.
 pub fn kept_out(name: &str, why: &Outside) -> String {
     let commands = match why {
+        Outside::UnnamedBody => {
+            ". Name its body with --body, or in its settings, as `robot.body = \"socket\"`. If it is meant to be simulated, write `robot.body = \"simulated\"`"
+        }
+        Outside::TrafficUndecided => {
+            ". Write `traffic.enabled = true` in the settings of all orchestrators or witnesses, and start them again. If the robots avoid each other by themselves, write `traffic.enabled = false`"
+        }
         Outside::NotFounded => {
             ". Use `fleetctl found` or `fleetctl recover`, or in Rust `Fleet::found` or `Fleet::recover`"
         }

@@ -1,9 +1,9 @@
 //! What orchestrators and robots have in common: their journal, their clock, and how they end.
 
 use std::hash::{BuildHasher, Hasher, RandomState};
+use std::io;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant, SystemTime};
-use std::{fs, io};
 
 use fleet_core::journal::{FileError, FileStorage, Journal, Recovered, Storage};
 use fleet_core::{Invalid, Node, Time, UtcTime};
@@ -109,7 +109,7 @@ impl Storage for Disk {
     }
 }
 
-/// The journal of the node called `name` in the folder `data`, which is made if it is not there.
+/// The journal of the node called `name` in the folder `data`, which is made for its owner alone if it is not there.
 ///
 /// # Errors
 /// If it cannot be read or written, or another process has it.
@@ -122,7 +122,8 @@ pub fn journal(data: &Path, name: &str) -> Result<(Journal<Disk>, Recovered), St
 /// # Errors
 /// As for [`journal`], or if the journal needs a key that is missing.
 pub fn journal_with_keys(data: &Path, name: &str, keys: Keys) -> Result<(Journal<Disk>, Recovered), String> {
-    fs::create_dir_all(data).map_err(|error| format!("data: {}: {error}", data.display()))?;
+    fleet_files::durable::create_private_folder(data)
+        .map_err(|error| format!("data: {}: {error}", data.display()))?;
     let path = data.join(format!("{name}.journal"));
     let storage = FileStorage::open(&path).map_err(|error| format!("data: {error}"))?;
     Journal::open(Disk {

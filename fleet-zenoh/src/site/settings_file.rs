@@ -3,8 +3,8 @@
 use std::env;
 use std::path::Path;
 
-use fleet_site::Wrong;
 use fleet_site::settings::{Settings, SettingsFile, TlsTable};
+use fleet_site::{Wrong, names};
 use tracing::warn;
 
 use super::{Error, session};
@@ -27,5 +27,8 @@ pub(super) fn read_settings(path: &Path, name: Option<&str>) -> Result<Settings,
         warn!("{key}: has no effect here: only the programs of a site use it");
     }
     session::take_fleet(&mut file);
-    Ok(Settings::of(file)?)
+    let mut settings = Settings::of(file)?;
+    let name = names::robot(settings.as_robot()?.id());
+    settings.find_data(&format!("{name}.journal"))?;
+    Ok(settings)
 }

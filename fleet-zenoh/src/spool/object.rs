@@ -186,7 +186,7 @@ impl Place {
 /// Syncs what it writes: who confirms must have it.
 fn local(folder: &Path) -> Result<LocalFileSystem, SinkError> {
     let refused = |error: &dyn fmt::Display| SinkError::Again(format!("{}: {error}", folder.display()));
-    std::fs::create_dir_all(folder).map_err(|error| refused(&error))?;
+    fleet_files::durable::create_private_folder(folder).map_err(|error| refused(&error))?;
     let store = LocalFileSystem::new_with_prefix(folder).map_err(|error| refused(&error))?;
     Ok(store.with_fsync(true))
 }

@@ -80,6 +80,7 @@ impl View<'_> {
             name: self.names.robot(id),
             at: position(robot.pose().place),
             speed: robot.speed(),
+            body_kind: self.node.stated_body(id).map(|body| body.name().to_owned()),
             abilities: abilities.map(|ability| ability.as_str().to_owned()).collect(),
             tasks: owned
                 .iter()

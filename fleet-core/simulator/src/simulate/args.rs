@@ -20,7 +20,7 @@ use crate::study::number_in;
 const AFTER: &str = "\
 Examples:
   simulate                                           the bundled warehouse
-  simulate --traffic                                 the same with traffic control: no collisions
+  simulate --no-traffic                              the same without traffic control
   simulate --live                                    the same in a browser, while it runs
   simulate --algorithm auction-regret --seed 7       the same with other choices
   simulate --scenario robot-cloud                    another bundled scenario: servers behind an uplink

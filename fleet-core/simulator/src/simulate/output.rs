@@ -86,6 +86,7 @@ impl Output<'_> {
         groups.extend(effort);
         self.traffic.add_rows(&mut groups);
         self.figures.lead(&mut groups);
+        groups.splice(..0, self.traffic.overlaps());
         let pattern = match settings.pattern.as_str() {
             "none" => String::new(),
             pattern => format!("{pattern} pattern\n"),

@@ -42,7 +42,7 @@ pub(super) fn list(folder: &Path, extension: &str) -> io::Result<Vec<Part>> {
 /// Creates the folder, and returns a run number that no file there has.
 pub(super) fn next_run(folder: &Path) -> Result<u32, String> {
     let last = || {
-        fs::create_dir_all(folder)?;
+        fleet_files::durable::create_private_folder(folder)?;
         let parts = list(folder, EVENTS)?.into_iter().chain(list(folder, RECORDING)?);
         Ok(parts.map(|part| part.run).max().unwrap_or(0))
     };
@@ -116,7 +116,7 @@ impl Series {
     }
 
     fn create(&mut self) -> io::Result<(File, Encryptor)> {
-        fs::create_dir_all(&self.folder)?;
+        fleet_files::durable::create_private_folder(&self.folder)?;
         self.make_room()?;
         let encryptor = Encryptor::new(&self.keys, Kind::Log).map_err(io::Error::other)?;
         let file = OpenOptions::new()

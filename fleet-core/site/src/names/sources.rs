@@ -89,7 +89,7 @@ pub fn save(path: &Path, saved: u64) -> io::Result<u64> {
     if added != saved {
         let text: String = table.kept.names().flat_map(|name| [name, "\n"]).collect();
         drop(table);
-        fleet_files::durable::replace(path, text)?;
+        fleet_files::durable::replace_private(path, text.as_bytes())?;
     }
     Ok(added)
 }

@@ -28,6 +28,10 @@ pub struct RobotState {
     /// `fallen`, `pose in doubt` or `in manual mode`, if one of them holds. Unlike `condition`, a halt does not hide it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub body: Option<String>,
+    /// What the robot moves: `simulated`, `socket`, `ros2`, `vda5050`, or `embedded` for a program that links the
+    /// library. An observer knows this only of the witnesses.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub body_kind: Option<String>,
     /// Why it stands, such as `waits for aisle, held by r2`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub waits: Option<String>,
@@ -113,6 +117,7 @@ impl RobotState {
             activity: member.activity().name().to_owned(),
             condition: None,
             body: None,
+            body_kind: node.stated_body(robot.id()).map(|body| body.name().to_owned()),
             waits: None,
             battery: robot.battery().map(Battery::level),
             drain: node.drain_of(robot.id()),

@@ -82,10 +82,16 @@ pub struct Status {
     pub size: Option<usize>,
     /// The hash of the map.
     pub map: Option<String>,
+    /// The site's time zone, such as `Europe/Berlin`, in which it reads times that have no offset.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub zone: Option<String>,
     /// How many tasks are in each phase.
     pub tasks: TaskCounts,
     /// The robots that have reported. Then the others that hold a resource or have a commitment. None that is retired.
     pub robots: Vec<RobotStatus>,
+    /// The robots that are kept out because of their bodies, each with a sentence that says what to do.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub robots_kept_out: BTreeMap<String, String>,
     /// The links to the nodes that are no robots.
     pub links: BTreeMap<String, Link>,
     /// The resources, and who uses them.

@@ -63,8 +63,15 @@ pub struct SettingsFile {
     pub robots_may: Vec<Right>,
     /// What a robot does while it hears no majority of the witnesses.
     pub cut_off: CutOff,
-    /// The folder for journals, the audit and waiting uploads. The default is `fleet-data`.
+    /// The folder for journals, the audit and waiting uploads. A relative folder lies *beside the settings file* (see
+    /// `docs/src/deploy.md#the-data-folder`). The default is `fleet-data`.
+    ///
+    /// [`read`](Self::read) keeps the file's value apart. A folder that you put here overrides it, and counts from the
+    /// working folder, as `--data` does.
     pub data: Option<PathBuf>,
+    /// The folder of the file that was [read](Self::read), and its own `data`. That leaves the field `data` to flags.
+    #[serde(skip)]
+    pub(super) read_from: Option<(PathBuf, Option<PathBuf>)>,
     /// The file with the keys for *encryption at rest* (see `docs/src/security.md#encryption-at-rest`). `FLEET_KEY` can
     /// hold them instead.
     ///
@@ -121,7 +128,8 @@ pub struct SettingsFile {
     pub(super) vda5050: Option<IgnoredAny>,
     /// Bays, doors, lifts, zones, docks and chargers that robots take turns at.
     pub resources: Vec<ResourceTable>,
-    /// Traffic control. Without this table, robots do not avoid each other.
+    /// Traffic control. Without it, robots do not avoid each other. A site with a map and several real robots must have
+    /// this table, if only to say `enabled = false`.
     pub traffic: Option<TrafficTable>,
 }
 
@@ -209,7 +217,7 @@ impl TlsTable {
 }
 
 impl SettingsFile {
-    /// Reads the file at `path`. The map and the tasks of rounds are looked for beside it.
+    /// Reads the file at `path`. The data folder, the map and the tasks of rounds are looked for beside it.
     ///
     /// # Errors
     /// Names the file, and the line and field that are wrong.
@@ -234,6 +242,11 @@ impl SettingsFile {
         file.map = beside.filter(|map| map.exists()).or(file.map);
         for round in &mut file.round {
             round.tasks = path.with_file_name(&round.tasks);
+        }
+        // Nothing can lie beside a pipe, or beside the standard input.
+        let is_in_folder = path.is_file() && !path.starts_with("/dev/fd") && path != Path::new("/dev/stdin");
+        if let Some(folder) = path.parent().filter(|_| is_in_folder) {
+            file.read_from = Some((folder.to_owned(), file.data.take()));
         }
         Ok((file, more))
     }

@@ -11,6 +11,7 @@
 //! ```
 
 mod choices;
+mod data;
 mod file;
 mod prices;
 mod robot;
@@ -92,6 +93,10 @@ pub struct Settings {
     pub robot: RobotTable,
     /// The lease that follows from `link.assumed`, without and with the time to connect again.
     derived_leases: Option<[LeaseTerms; 2]>,
+    /// Whether the file says that traffic control is on, or that it is off.
+    states_traffic: bool,
+    data_origin: data::Origin,
+    is_data_elsewhere: bool,
 }
 
 impl Settings {
@@ -134,6 +139,8 @@ impl Settings {
         if file.size == Some(0) {
             return Err(Wrong::new("size", "a fleet has one robot at least"));
         }
+        let states_traffic = file.traffic.is_some();
+        file.traffic.take_if(|traffic| traffic.enabled == Some(false));
         if let Some(traffic) = &mut file.traffic {
             traffic.check()?;
             traffic.whole_edges = traffic.whole_edges.or(file.vda5050.map(|_| true));
@@ -150,8 +157,15 @@ impl Settings {
         let longer = assumed.and_then(|assumed| assumed.lease_over_tcp(&config));
         let derived_leases = longer.map(|longer| [config.lease, longer]);
         let default = Settings::new(config, zone);
+        let (beside, in_file) = file.read_from.unzip();
+        let data_origin = data::Origin {
+            beside,
+            is_given: file.data.is_some(),
+            written: file.data.or(in_file.flatten()),
+        };
         Ok(Settings {
             derived_leases,
+            states_traffic,
             fleet: file.fleet.unwrap_or(default.fleet),
             size: file.size,
             names_orchestrators: !file.orchestrators.is_empty() || is_among_robots,
@@ -168,7 +182,8 @@ impl Settings {
             traffic: file.traffic,
             link: file.link,
             tls: file.tls,
-            data: file.data.unwrap_or(default.data),
+            data: data_origin.folder(),
+            data_origin,
             key_file: file.key_file,
             map: file.map,
             orchestrator: file.orchestrator,
@@ -181,6 +196,9 @@ impl Settings {
     fn new(config: Config, zone: TimeZone) -> Self {
         Settings {
             derived_leases: None,
+            states_traffic: false,
+            data_origin: data::Origin::default(),
+            is_data_elsewhere: false,
             fleet: "fleet".into(),
             size: None,
             config,
@@ -197,7 +215,7 @@ impl Settings {
             traffic: None,
             link: LinkTable::default(),
             tls: None,
-            data: "fleet-data".into(),
+            data: data::DEFAULT.into(),
             key_file: None,
             zone,
             names_zone: false,
@@ -205,6 +223,53 @@ impl Settings {
             orchestrator: None,
             robot: RobotTable::default(),
         }
+    }
+
+    /// Looks for a program's `own` file, such as its journal, before the program begins a new one. If that is in the folder
+    /// that these settings meant to version 0.1, `data` becomes that folder. Only the programs of a site may use this.
+    ///
+    /// # Errors
+    /// If the file is in two folders, or only in one that the settings do not name.
+    #[doc(hidden)]
+    pub fn find_data(&mut self, own: &str) -> Result<(), Wrong> {
+        // A program that has put another folder there knows where its data is.
+        if self.data == self.data_origin.folder()
+            && let Some(folder) = self.data_origin.find(own)?
+        {
+            (self.data, self.is_data_elsewhere) = (folder, true);
+        }
+        Ok(())
+    }
+
+    /// Returns the warning for people if [`find_data`](Self::find_data) has chosen another folder.
+    #[doc(hidden)]
+    pub fn data_warning(&self) -> Option<String> {
+        self.is_data_elsewhere.then(|| {
+            format!(
+                "data: goes on with {}, although a relative folder lies beside the settings file: {}",
+                self.data.display(),
+                self.data_origin.advice(&self.data)
+            )
+        })
+    }
+
+    /// Returns the data folder for a tool that reads the files of all programs: `data`, unless only the folder that these
+    /// settings meant to version 0.1 has a journal.
+    #[doc(hidden)]
+    pub fn data_to_read(&self) -> PathBuf {
+        let has_journal = |folder: &Path| {
+            let mut files = std::fs::read_dir(folder).into_iter().flatten().flatten();
+            files.any(|file| file.path().extension().is_some_and(|end| end == "journal"))
+        };
+        let former = self.data_origin.former();
+        former
+            .filter(|former| has_journal(former) && !has_journal(&self.data))
+            .unwrap_or_else(|| self.data.clone())
+    }
+
+    /// Returns whether the settings name a map, and say neither that traffic control is on nor that it is off.
+    pub const fn lacks_traffic_choice(&self) -> bool {
+        self.map.is_some() && self.traffic.is_none() && !self.states_traffic
     }
 
     /// Reads the map that the settings name, if they name one.

@@ -21,7 +21,8 @@ pub struct RobotTable {
     pub id: Option<String>,
     /// What the program moves. A `simulated` body reports tasks as done, and moves nothing. The other kinds are
     /// *`socket`* (see `docs/src/body-protocol.md`), *`ros2`* (see `docs/src/ros2.md#drive-a-robot`) and *`vda5050`*
-    /// (see `docs/src/vda5050.md`). The default is `simulated`.
+    /// (see `docs/src/vda5050.md`). By default, the body is simulated, and the robot is *kept out* (see
+    /// `docs/src/deploy.md#real-and-simulated-robots`) of a fleet that has real robots.
     pub body: Option<BodyKind>,
     /// The Unix socket to which a `socket` body connects. By default, this is `body.sock` in the folder `data`.
     pub socket: Option<PathBuf>,

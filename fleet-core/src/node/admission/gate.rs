@@ -11,6 +11,7 @@
 
 use alloc::vec::Vec;
 
+use super::bodies::Bodies;
 use super::register::{Met, Register, first_ask, patience};
 use crate::agreement::{self, Agreed, Difference};
 use crate::config::Config;
@@ -70,6 +71,7 @@ pub(crate) struct Gate {
     pub(super) map: Option<u64>,
     /// The application's settings that witnesses must share.
     pub(super) agreed: Agreed,
+    pub(crate) bodies: Bodies,
     /// Whether it is not clear yet whose calendar is right.
     pub(super) doubts_calendar: bool,
     /// When it began to ask; `None` before its first moment.
@@ -114,6 +116,7 @@ impl Gate {
             at_work: SortedMap::new(),
             map: None,
             agreed: Agreed::new(),
+            bodies: Bodies::new(),
             doubts_calendar: false,
             begun: None,
             calm: None,
@@ -570,6 +573,11 @@ impl Gate {
             Some(Outside::NameInUse { by: *by, silence })
         };
         if let Some(outside) = self.answers.iter().find_map(rival) {
+            return Some(outside);
+        }
+        let knows = |node: &&NodeId| self.is_newcomer || config.is_witness(**node);
+        let told = self.answers.keys().filter(knows).map(|it| self.settings_of(*it));
+        if let Some(outside) = self.bodies.objection(config.is_witness(me), told) {
             return Some(outside);
         }
         if !config.is_witness(me) {

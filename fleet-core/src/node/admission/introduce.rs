@@ -163,6 +163,8 @@ impl Introducer<'_> {
         introduction
             .settings
             .extend(to.and_then(|to| self.halts.setting_for(to)));
+        let bodies = self.me.gate.bodies.settings(self.config.is_witness(self.me.id));
+        introduction.settings.extend(bodies);
         introduction
     }
 
@@ -226,6 +228,9 @@ impl Introducer<'_> {
     /// Another process says who it is.
     pub(crate) fn meet(&mut self, now: Time, from: NodeId, other: &Introduction) -> Met {
         let met = self.me.gate.meet(from, other, self.me.boot, now, self.config);
+        if self.me.gate.bodies.hear(from, other, now, self.config) && self.config.is_witness(self.me.id) {
+            self.me.gate.introduce_soon(now);
+        }
         if !self.config.is_witness(self.me.id) || !self.me.gate.register.is_current(from) {
             self.see_builds(now);
         }

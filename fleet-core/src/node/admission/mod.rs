@@ -1,5 +1,6 @@
 //! Whether a process may take part in its fleet, what it knows of the other processes, and which calendar they go by.
 
+pub(crate) mod bodies;
 pub(crate) mod calendar;
 pub(crate) mod clocks;
 pub(crate) mod gate;

@@ -9,6 +9,8 @@ mod inputs;
 
 mod joining;
 
+mod bodies;
+
 mod robot;
 
 mod orders;

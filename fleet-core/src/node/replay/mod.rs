@@ -133,6 +133,8 @@ impl Replay {
             Input::Create(id, boot) => *node = Some(Node::coordinator(config?.clone(), id, boot).ok()?),
             Input::Memory(entries) => *node = Some(node.take()?.with_memory(entries).ok()?),
             Input::Joining(process) => *node = Some(node.take()?.joining(process)),
+            Input::ExpectRealBodies => node.as_mut()?.expect_real_bodies(),
+            Input::RequireTrafficChoice => node.as_mut()?.require_traffic_choice(),
             Input::Copied => *node = Some(node.take()?.copied()),
             Input::Map(hash) => node.as_mut()?.set_map(hash),
             Input::Agree(key, value) => _ = node.as_mut()?.agree_on(key, value),

@@ -76,6 +76,8 @@ pub(crate) enum Input<'a> {
     RequireFounding,
     AskStatus(Time, TaskId),
     AskHalts(Time),
+    ExpectRealBodies,
+    RequireTrafficChoice,
 }
 
 /// The inputs of a coordinator between two calls of [`Node::take_recording`](crate::Node::take_recording), with a checksum of its decisions.

@@ -55,6 +55,8 @@ fn run(args: &Args) -> Result<(), String> {
         settings.orchestrator.clone_from(&args.id);
     }
     settings.is_observer |= args.observer;
+    let (_, id) = settings.as_orchestrator()?;
+    settings.find_journal(id)?;
     if let Some(folder) = &args.backup {
         return orchestrator::back_up(&settings, folder);
     }

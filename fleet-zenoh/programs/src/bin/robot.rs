@@ -61,7 +61,8 @@ struct Args {
     #[arg(long, value_name = "NAME", env = "ROBOT_SITE")]
     site: Option<String>,
     /// What moves: `ros2`, `socket:PATH` for a program that speaks the body protocol, `vda5050` for the vehicles of --config,
-    /// or `simulated`, the default, which reports tasks as done although nothing moves
+    /// or `simulated`, which reports tasks as done although nothing moves. A robot that names no body is simulated too, and is
+    /// kept out of a fleet with real robots
     #[arg(long, value_parser = body)]
     body: Option<(BodyKind, Option<PathBuf>)>,
     /// The namespace of the robot in ROS 2
@@ -172,9 +173,11 @@ fn run(args: &Args) -> Result<(), String> {
         return Err("robot.id: is missing. To run the vehicles of [vda5050], give --body vda5050".to_owned());
     }
     let (robot, charging) = (settings.as_robot()?, settings.charging_time()?);
+    let kind = robot::chosen_body(&settings)?;
+    settings.find_journal(robot.id().node())?;
     let map = RobotMap::of(&settings)?;
     let stop = args.service.stop_flag()?;
-    match settings.robot.body.unwrap_or_default() {
+    match kind {
         BodyKind::Simulated => {
             let dynamics = settings.robot.dynamics()?;
             let body = |now| {

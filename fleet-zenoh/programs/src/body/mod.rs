@@ -49,6 +49,10 @@ pub trait Body: Send {
     fn extend(&mut self, _to: Point, _now: Instant) -> bool {
         false
     }
+    /// Returns whether the body moves nothing. The status then shows it as `simulated`. By default it is real.
+    fn is_simulated(&self) -> bool {
+        false
+    }
     /// Returns the body's size, and how it steers. The table `[robot]` overrides it. See [`fleet_core::Body::footprint`].
     fn footprint(&self) -> Footprint {
         Footprint::new()

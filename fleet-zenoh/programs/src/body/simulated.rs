@@ -177,6 +177,10 @@ impl Simulated {
 }
 
 impl Body for Simulated {
+    fn is_simulated(&self) -> bool {
+        true
+    }
+
     fn stops_by_itself(&self) -> bool {
         true
     }

@@ -5,6 +5,7 @@ use std::sync::mpsc;
 use std::thread;
 use std::time::{Duration, Instant};
 
+use fleet_files::moment::{self, TimeZone};
 use fleet_site::protocol::{GetStatus, List, Question, Received, Status, TaskPage, TaskState, Verb};
 use fleet_zenoh::certs::{Identity, Role};
 use fleet_zenoh::site::shared::session::wrong_certificate;
@@ -109,6 +110,13 @@ impl Asker {
     /// How the fleet is, as the orchestrator that leads says; if none does, any.
     pub(super) fn status(&self) -> Result<Status, Failure> {
         self.ask(&GetStatus::default()).map(Received::into_inner)
+    }
+
+    /// The time zone of the site. `None` if the orchestrator has no name for it.
+    pub(super) fn zone(&self) -> Result<Option<TimeZone>, Failure> {
+        let name = self.status()?.zone;
+        let zone = name.map(|name| moment::zone(Some(&name))).transpose();
+        zone.map_err(|why| Failure::Input(format!("this machine does not know the site's zone: {why}")))
     }
 
     /// The good answers of all orchestrators.

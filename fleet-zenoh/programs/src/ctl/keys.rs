@@ -82,7 +82,8 @@ fn failure(path: &Path, why: impl std::fmt::Display) -> Failure {
 fn list(settings: &Settings, json: bool) -> Result<(), Failure> {
     let keys = settings.keys()?;
     let mut files = keys.ids().map(|id| (id, 0)).collect();
-    count(&settings.data, &mut files).map_err(|error| failure(&settings.data, error))?;
+    let data = settings.data_to_read();
+    count(&data, &mut files).map_err(|error| failure(&data, error))?;
     let number = |id| keys.ids().position(|given| given == id).map(|index| index + 1);
     let mut rows: Vec<_> = files
         .into_iter()

@@ -83,7 +83,7 @@ pub(super) fn run(rollout: &Rollout, args: &CommandLine) -> Result<(), Failure> 
             manifest,
             plan,
             window,
-        } => start(manifest, plan.as_deref(), window, args).map_err(Failure::Input)?,
+        } => start(manifest, plan.as_deref(), window, args)?,
         Rollout::Pause => Command::Pause,
         Rollout::Resume { retry, skip } => {
             Command::Resume(retry.then_some(Resume::Retry).or(skip.then_some(Resume::Skip)))
@@ -120,22 +120,32 @@ fn start(
     plan: Option<&Path>,
     windows: &[String],
     args: &CommandLine,
-) -> Result<Command, String> {
-    let artefact = signature::read_manifest(manifest)?;
+) -> Result<Command, Failure> {
+    let artefact = signature::read_manifest(manifest).map_err(Failure::Input)?;
     let mut plan: Plan = match plan {
-        Some(path) => toml::from_str(&signature::read_text(path)?).map_err(at(path))?,
+        Some(path) => signature::read_text(path)
+            .and_then(|text| toml::from_str(&text).map_err(at(path)))
+            .map_err(Failure::Input)?,
         None => Plan::default(),
     };
-    let calendar = Calendar::today(Settings::read(&args.common)?.site.zone);
-    for hours in windows {
-        plan.windows.extend(
-            calendar
-                .daily(hours, DAYS)
-                .map_err(|error| format!("--window: {error}"))?,
-        );
+    let settings = Settings::read(&args.common)?;
+    let spans = |calendar: &Calendar| {
+        let spans = windows.iter().map(|hours| calendar.daily(hours, DAYS));
+        let spans = spans.collect::<Result<Vec<_>, _>>();
+        spans.map_err(|error| Failure::Input(format!("--window: {error}")))
+    };
+    let mut calendar = Calendar::today(settings.zone.clone());
+    // The hours are checked before anybody is asked. They are those of the site, wherever this machine is.
+    if !spans(&calendar)?.is_empty()
+        && !settings.names_zone
+        && let Some(zone) = Asker::open(args)?.zone()?
+    {
+        calendar = Calendar::today(zone);
     }
+    plan.windows.extend(spans(&calendar)?.concat());
     calendar.remark().iter().for_each(crate::out::remark);
-    plan.check().map_err(|invalid| format!("plan: {invalid}"))?;
+    plan.check()
+        .map_err(|invalid| Failure::Input(format!("plan: {invalid}")))?;
     Ok(Command::Start(artefact, Box::new(plan)))
 }
 

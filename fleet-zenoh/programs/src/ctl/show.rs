@@ -257,10 +257,11 @@ pub(super) fn status(statuses: &[Received<Status>], json: bool) -> Result<(), Fa
     outln!();
     table(
         &[
-            "robot", "does", "x", "y", "battery", "tasks", "drain", "link", "reason",
+            "robot", "does", "x", "y", "battery", "tasks", "drain", "body", "link", "reason",
         ],
         best.robots.iter().map(robot),
     );
+    best.robots_kept_out.values().for_each(|why| outln!("{why}"));
     stranded(&best.stranded);
     halts::list(best);
     best.restore.iter().for_each(crate::restore::print);
@@ -281,6 +282,7 @@ fn robot(robot: &RobotStatus) -> Vec<String> {
             .map_or_else(none, |level| format!("{:.0} %", level * 100.0)),
         robot.tasks.to_string(),
         plain(&state.drain),
+        plain(&state.body_kind),
         robot.link.as_ref().map_or_else(none, link),
         state.waits.clone().unwrap_or_default(),
     ]

@@ -18,7 +18,7 @@ use crate::names;
 use crate::out::{self, outln};
 use crate::setup::Settings;
 use crate::tasks::places::Written;
-use crate::tasks::{ListsTable, NewIds, Reader};
+use crate::tasks::{NewIds, Reader};
 
 /// Bytes of a file at most.
 const FILE: u64 = 256 << 20;
@@ -52,51 +52,65 @@ pub(super) fn read_on_site(
         // The settings may be those of an orchestrator on another machine.
         Err(wrong) => out::remark(format_args!("places are not checked here: {wrong}")),
     }
-    let calendar = Calendar::today(settings.site.zone);
-    let tasks = read(command, args, &settings.site.lists, &calendar, &mut places)?;
+    let (tasks, calendar) = read(command, args, &settings, &mut places)?;
     Ok((tasks, places, calendar))
 }
 
 /// The tasks of a file; all of them, or with `keep_going` the good ones. Says how the file was read, and which ids were made.
+/// Also returns the calendar by which it was read.
 fn read(
     submit: &Submit,
     args: &CommandLine,
-    lists: &ListsTable,
-    calendar: &Calendar,
+    settings: &Settings,
     places: &mut Written,
-) -> Result<Vec<Task>, Failure> {
+) -> Result<(Vec<Task>, Calendar), Failure> {
     let name = submit.file.display();
     let bytes = bytes(&submit.file).map_err(|error| Failure::Input(format!("{name}: {error}")))?;
-    let mut ids = submit.retry.map_or_else(NewIds::random, NewIds::from);
-    let mut has_asked = false;
     let (map, fleet) = (places.map().cloned(), Fleet::new(args));
     let (has_robot, has_task) = (
         |name: &str| fleet.has_robot(name),
         |name: &str| fleet.has_task(name),
     );
-    let reader = Reader::new(lists, map.as_ref()).asking(&has_robot, &has_task);
-    let found = reader.read(&bytes, submit.format, &mut ids, calendar, &mut |task| {
-        // The fleet's settings may have a name that the map's files lack. If nobody answers, the map decides.
-        if !has_asked && places.lacks_name_in(task) {
-            has_asked = true;
-            if let Some(settings) = fleet.settings() {
-                places.check_on(
-                    places
-                        .map()
-                        .map(|map| fleet_site::parts::with_places(map, settings.values())),
-                );
+    let read_by = |calendar: &Calendar, places: &mut Written| {
+        let mut ids = submit.retry.map_or_else(NewIds::random, NewIds::from);
+        let mut has_asked = false;
+        let reader = Reader::new(&settings.lists, map.as_ref()).asking(&has_robot, &has_task);
+        let found = reader.read(&bytes, submit.format, &mut ids, calendar, &mut |task| {
+            // The fleet's settings may have a name that the map's files lack. If nobody answers, the map decides.
+            if !has_asked && places.lacks_name_in(task) {
+                has_asked = true;
+                if let Some(settings) = fleet.settings() {
+                    places.check_on(
+                        places
+                            .map()
+                            .map(|map| fleet_site::parts::with_places(map, settings.values())),
+                    );
+                }
             }
-        }
-        places.set_aside(task)
-    });
-    // Without an answer, a task for a robot that is called `None` would go to any robot.
+            places.set_aside(task)
+        });
+        (found, ids)
+    };
+    let mut calendar = Calendar::today(settings.zone.clone());
+    let (mut found, mut ids) = read_by(&calendar, places);
+    // Only the reading shows whether the file has clock times. They are those of the site, wherever this machine is.
+    if calendar.remark().is_some()
+        && !settings.names_zone
+        && let Some(zone) = fleet.ask(Asker::zone).flatten()
+        && zone != settings.zone
+    {
+        (calendar, *places) = (Calendar::today(zone), Written::default());
+        places.check_on(map.clone());
+        (found, ids) = read_by(&calendar, places);
+    }
+    // Without an answer, a task for a robot that is called `None` would go to any robot, and a time could be hours off.
     if let Some(failure) = fleet.failure.take().filter(|_| !submit.dry_run) {
         return Err(failure);
     }
     found
         .remarks
         .iter()
-        .chain(&too_late(&found.good, calendar))
+        .chain(&too_late(&found.good, &calendar))
         .for_each(|remark| out::remark(format_args!("{name}: {remark}")));
     found.bad.iter().for_each(out::remark);
     if !found.bad.is_empty() && !submit.keep_going {
@@ -119,7 +133,7 @@ fn read(
             ids.first()
         );
     }
-    Ok(found.good.into_iter().map(|(_, task)| task).collect())
+    Ok((found.good.into_iter().map(|(_, task)| task).collect(), calendar))
 }
 
 /// The remark on tasks whose deadline has passed.
@@ -144,7 +158,7 @@ fn too_late(tasks: &[(usize, Task)], calendar: &Calendar) -> Option<String> {
 struct Fleet<'a> {
     args: &'a CommandLine,
     asker: OnceCell<Option<Asker>>,
-    /// Why it is not known whether the fleet has a robot or a task.
+    /// Why a question about the file has got no answer.
     failure: Cell<Option<Failure>>,
 }
 
@@ -165,12 +179,16 @@ impl<'a> Fleet<'a> {
         FleetSettings::decode(&state.settings).ok()
     }
 
-    fn has(&self, ask: impl FnOnce(&Asker) -> Result<bool, Failure>) -> bool {
+    fn ask<T>(&self, ask: impl FnOnce(&Asker) -> Result<T, Failure>) -> Option<T> {
         let note = |failure| self.failure.set(Some(failure));
         let asker = self
             .asker
             .get_or_init(|| Asker::open(self.args).map_err(note).ok());
-        asker.as_ref().and_then(|asker| ask(asker).map_err(note).ok()) == Some(true)
+        asker.as_ref().and_then(|asker| ask(asker).map_err(note).ok())
+    }
+
+    fn has(&self, ask: impl FnOnce(&Asker) -> Result<bool, Failure>) -> bool {
+        self.ask(ask) == Some(true)
     }
 
     fn has_robot(&self, name: &str) -> bool {

@@ -38,6 +38,19 @@ fn hours(text: &str) -> Result<Duration, String> {
     Ok(Duration::from_secs_f64(hours * 3600.0))
 }
 
+/// A shell creates the file of `> wms.token` so that everybody can read it.
+fn make_output_private() -> std::io::Result<()> {
+    #[cfg(unix)]
+    {
+        use std::os::fd::AsFd;
+        let output = std::fs::File::from(std::io::stdout().as_fd().try_clone_to_owned()?);
+        if output.metadata()?.is_file() {
+            fleet_files::durable::make_private(&output)?;
+        }
+    }
+    Ok(())
+}
+
 pub(super) fn run(args: &Token, common: &Common, json: bool) -> Result<(), Failure> {
     let missing = || {
         Wrong::new(
@@ -66,6 +79,11 @@ pub(super) fn run(args: &Token, common: &Common, json: bool) -> Result<(), Failu
         name,
         expires: expires.as_secs_f64(),
     };
+    if let Err(error) = make_output_private() {
+        crate::out::remark(format_args!(
+            "warning: other users may be able to read the file that gets the token: {error}"
+        ));
+    }
     show::answer(&answer, json, |_| {
         crate::out::remark(format_args!(
             "token of {role} {name}, valid until {expires}; keep it secret"

@@ -252,7 +252,7 @@ impl Archive {
 
     fn make_folder(&self) -> io::Result<()> {
         if !self.folder.is_dir() {
-            fs::create_dir_all(&self.folder)?;
+            durable::create_private_folder(&self.folder)?;
             File::open(self.folder.join(".."))?.sync_all()?;
         }
         Ok(())

@@ -145,6 +145,10 @@ impl VehicleBody {
 }
 
 impl body::Body for VehicleBody {
+    fn is_simulated(&self) -> bool {
+        self.line.is_simulated()
+    }
+
     fn read_state(&self) -> BodyState {
         self.line.vehicle.read_state()
     }

@@ -32,6 +32,10 @@ pub(super) enum End {
 }
 
 impl Line {
+    pub(super) const fn is_simulated(&self) -> bool {
+        matches!(self.end, End::Simulated(_))
+    }
+
     pub(super) fn new(vehicle: Vehicle, end: End) -> Self {
         Line {
             vehicle,

@@ -18,7 +18,7 @@ use tracing::{error, error_span, info, warn};
 use crate::jitter::jittered;
 use crate::map::RobotMap;
 use crate::mqtt::Broker;
-use crate::setup::{Settings, VehicleSettings};
+use crate::setup::{BodyKind, Settings, VehicleSettings};
 use crate::{Wrong, node, robot, say};
 use body::{Signals, VehicleBody};
 use line::{End, Line};
@@ -207,6 +207,7 @@ fn settings_of(vehicle: &VehicleSettings, all: &Settings, count: usize) -> Resul
     }
     let mut settings = all.clone();
     settings.robot.id = Some(vehicle.name.clone());
+    settings.robot.body = Some(BodyKind::Vda5050);
     if let Some(tls) = settings
         .tls
         .as_mut()
@@ -216,7 +217,8 @@ fn settings_of(vehicle: &VehicleSettings, all: &Settings, count: usize) -> Resul
     }
     let mut described = settings.clone();
     survey::Facts::default().describe(vehicle, &mut described);
-    described.as_robot().map(|_| settings)
+    settings.find_journal(described.as_robot()?.id().node())?;
+    Ok(settings)
 }
 
 /// Where the simulated vehicle with this number begins: where the settings say, or each at a place of its own.

@@ -80,7 +80,9 @@ impl Upload {
         let sink = sink
             .ok_or_else(|| format!("{component} is not placed on a server, so files have nowhere to go"))?;
         let robot = names::robot(settings.as_robot()?.id());
-        let folder = settings.data.join(format!("{robot}.{component}.uploads"));
+        let (mut found, own) = (settings.clone(), format!("{robot}.{component}.uploads"));
+        found.find_data(&own)?;
+        let folder = found.data.join(own);
         // A full spool would drop old files. `add` refuses new ones before that.
         let mut keep = Keep::default();
         keep.bytes = (2 * WAITING as u64) << 20;

@@ -27,7 +27,10 @@ pub(super) fn run(settings: &Settings, component: &str, stop: &AtomicBool) -> Re
     let mut monitoring = Monitoring::start(settings, Program::Offload, None, link.tls.as_ref())?;
     let session = crate::links::open(&link, stop)?;
     let failed = |error: &dyn Display| format!("{name}: {error}");
-    let uploads = ObjectSink::open(&Target::Folder(settings.data.join("uploads")), STORE)
+    // Version 0.1 kept the uploads below the working folder.
+    let mut found = settings.clone();
+    found.find_data(&format!("uploads/{}", settings.fleet))?;
+    let uploads = ObjectSink::open(&Target::Folder(found.data.join("uploads")), STORE)
         .map_err(|error| failed(&error))?;
     let threads = thread::available_parallelism().map_or(1, usize::from);
     let mut server = Server::start(&session, &settings.fleet, id).map_err(|error| failed(&error))?;

@@ -6,6 +6,7 @@ use std::path::Path;
 
 use fleet_core::journal::{Journal, Recovered};
 use fleet_core::{Node, NodeId, Time};
+use fleet_files::durable;
 
 use super::reading::Reading;
 use crate::folder::Folder;
@@ -15,7 +16,7 @@ use crate::setup::Settings;
 use crate::{feed, names, node, restore};
 
 /// The ends of the files that an orchestrator goes on from, beside its journal. Its archive is copied too.
-const FILES: [&str; 4] = ["reading", "names", "feed", "history"];
+const FILES: [&str; 5] = ["reading", "real-bodies", "names", "feed", "history"];
 /// The end of the file with the published access list. It is named after the certificate.
 const ACCESS: &str = ".access.json";
 /// The start of 2025, in seconds since 1970.
@@ -139,12 +140,11 @@ fn orchestrator(settings: &Settings) -> Result<(NodeId, String), String> {
 /// A journal only grows, or is replaced as a whole. So a copy of it is a journal too, at worst with a torn last frame.
 fn copy_files(settings: &Settings, id: NodeId, to: &Path) -> io::Result<()> {
     let name = names::node(id);
-    fs::create_dir_all(to)?;
+    durable::create_private_folder(to)?;
+    // The folder may have been there, empty. That fails on a mount point of another user, or a disk without permissions.
+    let _ = File::open(to).and_then(|folder| durable::make_private(&folder));
     Folder::mark_as_backup(to, &name)?;
-    let copy = |file: &str| {
-        fs::copy(settings.data.join(file), to.join(file))?;
-        File::open(to.join(file))?.sync_all()
-    };
+    let copy = |file: &str| copy_file(&settings.data.join(file), &to.join(file));
     let own = FILES.map(|end| format!("{name}.{end}"));
     for entry in fs::read_dir(&settings.data)? {
         let file = entry?.file_name().to_string_lossy().into_owned();
@@ -161,17 +161,25 @@ fn copy_files(settings: &Settings, id: NodeId, to: &Path) -> io::Result<()> {
     File::open(to)?.sync_all()
 }
 
+/// The copy is private even if an earlier release has left the file readable.
+fn copy_file(from: &Path, to: &Path) -> io::Result<()> {
+    let mut source = File::open(from)?;
+    let mut copy = durable::owner_only().write(true).create_new(true).open(to)?;
+    io::copy(&mut source, &mut copy)?;
+    copy.sync_all()
+}
+
 fn copy_archive(from: &Path, to: &Path) -> io::Result<()> {
     if !from.is_dir() {
         return Ok(());
     }
-    fs::create_dir(to)?;
+    durable::create_private_folder(to)?;
     for entry in fs::read_dir(from)? {
         let file = entry?.file_name();
-        match fs::copy(from.join(&file), to.join(&file)) {
+        match copy_file(&from.join(&file), &to.join(&file)) {
             // The orchestrator has deleted or renamed it meanwhile.
             Err(error) if error.kind() == io::ErrorKind::NotFound => {}
-            copied => copied.and_then(|_| File::open(to.join(&file))?.sync_all())?,
+            copied => copied?,
         }
     }
     File::open(to)?.sync_all()

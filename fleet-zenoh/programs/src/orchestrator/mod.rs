@@ -2,6 +2,7 @@
 
 mod backup;
 mod bodies;
+mod body_gate;
 mod name_file;
 mod network;
 mod observers;
@@ -268,6 +269,7 @@ impl Orchestrator<'_> {
         let (mut calendar, mut is_ready) = (Calendar::default(), false);
         let mut alerts = alerts::Keeper::new(self.monitoring.board(), self.feeds.history.clone());
         let mut bodies = bodies::BodyLog::new();
+        let mut body_gate = body_gate::Keeper::new(self.settings, self.id);
         let mut retired = retired::Keeper::new();
         while !stop.load(Ordering::Relaxed) && !handle.is_stopped() {
             thread::sleep(LOOK);
@@ -289,6 +291,7 @@ impl Orchestrator<'_> {
             node.restore.keep(&handle);
             alerts.keep(&handle);
             bodies.keep(&handle);
+            body_gate.keep(&handle);
             self.records.figures.keep(&handle);
             retired.keep(&handle);
             calendar.keep(&handle);

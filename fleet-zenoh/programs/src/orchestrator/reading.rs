@@ -132,6 +132,7 @@ impl Reading {
 }
 
 fn replace(path: &Path, word: &str) -> io::Result<()> {
-    path.parent().map_or(Ok(()), fs::create_dir_all)?;
+    path.parent()
+        .map_or(Ok(()), fleet_files::durable::create_private_folder)?;
     fleet_files::durable::replace(path, format!("{word}\n"))
 }

@@ -9,8 +9,8 @@ use fleet_zenoh::audit::{Audit, Keep, Watch};
 use fleet_zenoh::site::shared::session;
 use tracing::warn;
 
-use super::backup;
 use super::name_file::NameFile;
+use super::{backup, body_gate};
 use crate::access::AccessList;
 use crate::events::Events;
 use crate::folder::Folder;
@@ -91,11 +91,18 @@ pub(super) fn open(
         }
     }
     node.set_map(map::hash(map));
+    if settings.lacks_traffic_choice() {
+        node.require_traffic_choice();
+    }
+    if body_gate::note(settings, id).exists() {
+        node.expect_real_bodies();
+    }
     let kept_names = NameFile::open(&settings.data, &name, &node);
 
     let path = settings.data.join(format!("{name}.audit.jsonl"));
     let audit = Audit::open(&path, Keep::default()).map_err(|error| format!("data: {error}"))?;
     let audit_writer = audit_writer(audit.clone(), tls, settings)?;
+    settings.data_warning().inspect(|warning| warn!("{warning}"));
     if is_copy {
         node = node.copied();
         let data = settings.data.display();

@@ -80,6 +80,11 @@ pub(super) fn status(context: &Context, question: &GetStatus) -> Result<Status, 
             .node
             .kept_out()
             .map(|outside| say::kept_out(&status.orchestrator, outside));
+        for (robot, outside) in turn.node.bodies_kept_out(turn.now) {
+            let name = names::robot(robot);
+            let why = say::kept_out(&name, &outside);
+            status.robots_kept_out.insert(name, why);
+        }
         let roster = Roster::of(turn.node, turn.now);
         status.size = size.map(|size| roster.expected(size));
         reports.retain(|report| !roster.is_retired(report.node.robot()));
@@ -101,6 +106,7 @@ pub(super) fn status(context: &Context, question: &GetStatus) -> Result<Status, 
     if let Some(why) = context.disk_trouble().map(DiskTrouble::into_text) {
         status.disks.insert(status.orchestrator.clone(), why);
     }
+    status.zone = context.me.zone.iana_name().map(str::to_owned);
     status.fleet = context.me.fleet.to_string();
     status.health = question.health.then(|| context.health.answer(|_, _| true));
     Ok(status)

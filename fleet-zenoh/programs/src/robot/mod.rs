@@ -1,6 +1,7 @@
 //! The program `robot`: what [`fleet_zenoh::site`] does, and health, metrics, logs, ROS 2 topics and updates.
 
 mod fleet_check;
+mod kind;
 mod load_check;
 mod membership;
 mod notices;
@@ -32,6 +33,7 @@ use crate::traces::Tracer;
 use crate::update::{self, Installer};
 use crate::{names, say};
 use fleet_check::FleetCheck;
+pub use kind::chosen_body;
 use notices::Notices;
 use uplink::Uplink;
 
@@ -132,6 +134,7 @@ fn take_part<B: Body>(
     let Some(mut body) = open()? else {
         return Ok(());
     };
+    let joiner = joiner.with_stated_body(kind::stated(settings, &body));
     let has_readings = readings::wait(settings, id.node(), &mut body, &monitoring, stop)?;
     if has_readings && stop.load(Ordering::Relaxed) {
         return Ok(());

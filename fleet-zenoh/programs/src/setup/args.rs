@@ -65,7 +65,7 @@ pub struct Common {
         global = true
     )]
     pub(crate) listen: Vec<String>,
-    /// The folder for journals, the audit and waiting reports
+    /// The folder for journals, the audit and waiting reports; by default fleet-data, beside the settings file
     #[arg(long, value_name = "FOLDER", env = "FLEET_DATA_DIR", global = true)]
     pub(crate) data: Option<PathBuf>,
     /// Encrypt journals, spools and event logs with the keys in this file; or put the keys into FLEET_KEY
@@ -74,7 +74,7 @@ pub struct Common {
     /// The site's map; robots without one get that of the orchestrators
     #[arg(long, value_name = "FILE", env = "FLEET_MAP", global = true)]
     pub(crate) map: Option<PathBuf>,
-    /// The site's time zone, as Europe/Berlin, for moments without one; by default that of this machine
+    /// The site's time zone, as Europe/Berlin, for moments without one; by default that of the orchestrator's machine
     #[arg(long, value_name = "ZONE", env = "FLEET_ZONE", global = true)]
     pub(crate) zone: Option<String>,
     /// The folder with the certificate of this program, as `fleetctl certs issue` fills it

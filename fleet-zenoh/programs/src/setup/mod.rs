@@ -139,6 +139,15 @@ impl Settings {
         Ok(settings)
     }
 
+    /// Makes `data` the folder that has the journal of `node`, if version 0.1 has left that in the working folder. Call this
+    /// when all flags are applied.
+    ///
+    /// # Errors
+    /// If the program would start empty although its journal is near, or if it has two journals.
+    pub fn find_journal(&mut self, node: fleet_core::NodeId) -> Result<(), Wrong> {
+        self.find_data(&format!("{}.journal", crate::names::node(node)))
+    }
+
     /// Returns these settings with their resources placed on `map`.
     pub(crate) fn with_resources(&self, map: Option<&SiteMap>) -> Result<Settings, Wrong> {
         let mut settings = self.clone();

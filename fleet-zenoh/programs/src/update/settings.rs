@@ -51,7 +51,7 @@ impl UpdateTable {
             (None, Some(fetch)) => Source::Command(fetch),
             _ => return Err("update: give either `source`, a folder, or `fetch`, a command".into()),
         };
-        std::fs::create_dir_all(&folder).map_err(at(&folder))?;
+        fleet_files::durable::create_private_folder(&folder).map_err(at(&folder))?;
         let installer = own.map_or_else(|| self.installer(&folder), Ok);
         let installer = installer.map_err(|error| format!("update: {error}"))?;
         Ok(Worker {

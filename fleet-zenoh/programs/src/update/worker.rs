@@ -68,7 +68,7 @@ impl Worker {
         info!("update: fetching {}", artefact.file);
         // There is no such folder at first.
         let _ = fs::remove_dir_all(&folder);
-        fs::create_dir_all(&folder).map_err(at(&folder))?;
+        fleet_files::durable::create_private_folder(&folder).map_err(at(&folder))?;
         match &self.source {
             Source::Folder(source) => {
                 let source = source.join(&artefact.file);

@@ -54,6 +54,7 @@ impl Site {
         let mut command = crate::processes::program("robot");
         command.current_dir(self.path(&format!("r{k}")));
         command.args(["--config", "../robot.toml", "--id", &format!("r{k}")]);
+        command.args(["--data", "fleet-data"]);
         Process(command.spawn().unwrap())
     }
 

@@ -2,6 +2,7 @@
 
 mod actions;
 mod alone;
+mod assumed;
 mod backups;
 mod bodies;
 mod canaries;

@@ -265,7 +265,7 @@ impl Fleet {
         command
             .env("ROBOT_ID", format!("robot-{k}"))
             .env("ROBOT_LOG", self.log(k));
-        command.args(["--connect", endpoint]);
+        command.args(["--connect", endpoint, "--body", "simulated"]);
         Process(command.args(["--at", &format!("{k},0")]).spawn().unwrap())
     }
 

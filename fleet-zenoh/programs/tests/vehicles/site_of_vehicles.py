@@ -103,6 +103,7 @@ class Site:
             command = ["node", str(HERE / "vehicle.js"), name, broker, f"n{column}-2", str(column * SPACING), str(2 * SPACING)]
         elif name in ROBOTS:
             command = [*robot, "--id", name, "--site", f"n{column}-2", "--actions", "pick,drop", "--log", f"{name}.jsonl"]
+            command += ["--body", "simulated"]
         elif name in self.links:
             command = [str(PROGRAMS / "orchestrator"), "--config", "site.toml", "--id", name, "--listen", self.links[name]]
         else:

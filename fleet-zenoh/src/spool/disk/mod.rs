@@ -8,7 +8,7 @@ mod listing;
 mod room;
 
 use std::collections::BTreeMap;
-use std::fs::{self, OpenOptions, TryLockError};
+use std::fs::{OpenOptions, TryLockError};
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 use std::time::{SystemTime, UNIX_EPOCH};
@@ -102,7 +102,7 @@ impl Spool {
                 return Err(SpoolError::Keep(field));
             }
         }
-        fs::create_dir_all(folder).map_err(failed("make", folder))?;
+        fleet_files::durable::create_private_folder(folder).map_err(failed("make", folder))?;
         let mut spool = Spool {
             folder: folder.to_owned(),
             keep,

@@ -37,7 +37,7 @@ impl Spool {
     pub(super) fn put_aside(&mut self, item: &Item, folder: &str) {
         let folder = self.folder.join(folder);
         self.let_go(item, |path| {
-            fs::create_dir_all(&folder)?;
+            fleet_files::durable::create_private_folder(&folder)?;
             fs::rename(path, folder.join(item.file()))
         });
         let dropped = trim(&folder, ASIDE);

@@ -63,11 +63,6 @@ impl TrafficSummary {
                 group.rows.push(fact);
             }
         };
-        if let Some(overlaps) = self.overlaps {
-            let control = if self.traffic.is_some() { "on" } else { "off" };
-            add("Robots", Fact::new("traffic control", control));
-            add("Robots", Fact::new("overlaps", overlaps));
-        }
         if let Some(traffic) = &self.traffic
             && let Some(lost) = traffic.time_lost
         {
@@ -77,6 +72,18 @@ impl TrafficSummary {
         }
     }
 
+    /// Returns whether robots have passed through each other, which puts all other figures in doubt.
+    pub(crate) fn overlaps(&self) -> Option<SummaryGroup> {
+        let control = if self.traffic.is_some() { "on" } else { "off" };
+        Some(SummaryGroup {
+            title: "Collisions".into(),
+            rows: vec![
+                Fact::new("overlaps", self.overlaps?),
+                Fact::new("traffic control", control),
+            ],
+        })
+    }
+
     /// Returns the time that robots waited at each vertex.
     pub(crate) fn places(&self) -> &[(Point, Duration)] {
         self.traffic.as_ref().map_or(&[], |traffic| &traffic.places)
@@ -84,6 +91,11 @@ impl TrafficSummary {
 
     pub(crate) fn add_to(&self, report: &mut Report) {
         self.add_rows(&mut report.summary);
+        if let Some(robots) = report.summary.iter_mut().find(|group| group.title == "Robots") {
+            robots
+                .rows
+                .splice(..0, self.overlaps().into_iter().flat_map(|group| group.rows));
+        }
         let causes = self.unfinished().iter().map(|one| (one.id.to_string(), &one.why));
         let causes: BTreeMap<String, &String> = causes.collect();
         for task in &mut report.tasks {

@@ -14,11 +14,11 @@ mod steering;
 mod wind_down;
 
 use std::collections::BTreeMap;
+use std::mem;
 use std::process::ExitCode;
 use std::sync::Arc;
 use std::task::Waker;
 use std::time::{Duration, Instant};
-use std::{fs, mem};
 
 use fleet_core::drive::{BodyCommand, BodyState, Mode, Notice, Target};
 use fleet_core::health::{Level, Status};
@@ -139,7 +139,7 @@ impl Socket {
         }
         let path = table.socket.clone().unwrap_or_else(|| {
             // If this fails, the listener says so.
-            let _ = fs::create_dir_all(&settings.data);
+            let _ = fleet_files::durable::create_private_folder(&settings.data);
             settings.data.join("body.sock")
         });
         let listener = Listener::open(&path).map_err(|why| Wrong::new("robot.socket", why))?;

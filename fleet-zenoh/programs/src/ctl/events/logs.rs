@@ -7,7 +7,10 @@ use crate::setup::Settings;
 /// Replaces each data folder by the logs in it.
 pub(super) fn logs(given: &[PathBuf], settings: &Settings) -> Vec<PathBuf> {
     let mut logs = Vec::new();
-    for path in given.iter().chain(given.is_empty().then_some(&settings.data)) {
+    for path in given
+        .iter()
+        .chain(given.is_empty().then_some(&settings.data_to_read()))
+    {
         let inside = path
             .read_dir()
             .into_iter()

@@ -116,7 +116,7 @@ impl Site {
         self.start(
             &name,
             self.command("robot", &name)
-                .arg("--log")
+                .args(["--body", "simulated", "--log"])
                 .arg(self.file(&name, "jsonl")),
         )
     }

@@ -106,9 +106,10 @@ pub(crate) fn start_robot(
     command
         .arg("--log")
         .arg(fleet.folder.join(format!("{name}.jsonl")));
-    if let Some(socket) = socket {
-        command.arg(format!("--body=socket:{}", socket.0.display()));
-    }
+    match socket {
+        Some(socket) => command.arg(format!("--body=socket:{}", socket.0.display())),
+        None => command.arg("--body=simulated"),
+    };
     let said = appended(&fleet.folder.join(format!("{name}.said")));
     Process(command.stderr(said).spawn().unwrap())
 }

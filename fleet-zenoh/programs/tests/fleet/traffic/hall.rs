@@ -135,10 +135,12 @@ impl Hall {
         let common = fs::read_to_string(self.folder.join("fleet.toml")).unwrap();
         let (file, own) = (format!("{name}.toml"), format!("robot.pose_log = '{name}.poses'"));
         fs::write(self.folder.join(&file), format!("{own}\n{common}")).unwrap();
+        let names_body = more.iter().any(|argument| argument.starts_with("--body"));
         self.spawn(
             name,
             program("robot")
                 .args(["--config", &file, "--site", site])
+                .args((!names_body).then_some("--body=simulated"))
                 .args(more),
         );
         self.robots.insert(name.to_owned(), None);
