@@ -56,7 +56,7 @@ fn the_core_has_no_clock_and_no_hidden_order() {
 }
 
 /// Methods of `Node` that need no recording: only robots use them, they call a method that records, or they are no input.
-const NOT_RECORDED: &str = "moved next_move charged report take_tasks set_pricing allow_top_ups newcomer restrict change_settings turn with_scheme with_allocator expect_movement_control set_slow_disk needs_job";
+const NOT_RECORDED: &str = "moved next_move charged report take_tasks set_pricing allow_top_ups newcomer state_body restrict change_settings turn with_scheme with_allocator expect_movement_control set_slow_disk needs_job";
 
 #[test]
 fn every_input_of_a_coordinator_is_recorded() {

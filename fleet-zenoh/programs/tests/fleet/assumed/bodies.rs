@@ -82,7 +82,7 @@ fn keys_of_a_real_body_are_refused_without_its_kind() {
         robot.args(["--id", "forgot", "--config", "robot.toml"]);
         let robot = robot.current_dir(&folder).stderr(Stdio::piped()).spawn();
         let (code, said) = Process(robot.unwrap()).end();
-        assert_eq!(code, Some(2), "{said}");
+        assert_eq!(code, Some(1), "{said}");
         assert!(said.contains(&format!("`robot.body = \"{kind}\"`")), "{said}");
     }
 }

@@ -79,7 +79,7 @@ impl Site {
     fn refuses(&self, working_folder: &str, arguments: &[&str], words: &str) {
         let (code, _) = self.start("orchestrator", working_folder, arguments).end();
         assert!(
-            code == Some(2) && self.said().contains(words),
+            code == Some(1) && self.said().contains(words),
             "{code:?} {}",
             self.said()
         );

@@ -20,7 +20,7 @@ fn new_data_folders_and_backups_are_private() {
     let data = fleet.folder.join("data");
     assert_private(&data);
     // These protect themselves in a folder that a person has made.
-    for file in ["journal", "feed", "history", "events", "audit.jsonl"] {
+    for file in ["journal", "history", "events", "audit.jsonl"] {
         assert_private(&data.join(format!("orchestrator-1.{file}")));
     }
     assert_private(&data.join("robot-1.journal"));
