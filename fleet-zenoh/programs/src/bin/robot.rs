@@ -61,8 +61,7 @@ struct Args {
     #[arg(long, value_name = "NAME", env = "ROBOT_SITE")]
     site: Option<String>,
     /// What moves: `ros2`, `socket:PATH` for a program that speaks the body protocol, `vda5050` for the vehicles of --config,
-    /// or `simulated`, which reports tasks as done although nothing moves. A robot that names no body is simulated too, and is
-    /// kept out of a fleet with real robots
+    /// or `simulated`, the default, which reports tasks as done although nothing moves. Among real robots, it must be named
     #[arg(long, value_parser = body)]
     body: Option<(BodyKind, Option<PathBuf>)>,
     /// The namespace of the robot in ROS 2

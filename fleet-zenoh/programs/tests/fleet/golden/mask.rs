@@ -10,7 +10,7 @@ const NUMBERS: &str = "submitted opened closed now heard round_trip longest jitt
 /// Keys whose values vary altogether.
 const VALUES: &str = "servers token frames_dropped_by";
 /// Keys that were added after the recording. Readers skip keys that they do not know, and other tests check these.
-const ADDED: &str = "parts rates top_speed load_capacity load_change";
+const ADDED: &str = "parts rates top_speed load_capacity load_change body_kind zone";
 /// The one check of health that does not depend on the machine.
 const CHECK: &str = "lidar";
 

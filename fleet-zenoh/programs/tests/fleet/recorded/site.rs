@@ -270,7 +270,7 @@ fn delivers_the_load(name: &str, site: &str) {
     let opened = fleet.ctl(&["traffic", "open", "spill"]);
     assert!(opened.status.success(), "{}", err(&opened));
     let mut command = fleet.command("robot");
-    command.args(["--id", "amr-1", "--site", "scales", "--log"]);
+    command.args(["--id", "amr-1", "--body=simulated", "--site", "scales", "--log"]);
     let _robot = Process(command.arg(fleet.log(1)).spawn().unwrap());
     if let Some(lock) = lock {
         until_ok("the robot obeys the lock", || {
