@@ -252,7 +252,8 @@ fn a_trace_that_does_not_fit() {
         return left_out::say("this machine has no /dev/full");
     }
     let folder = good("full");
-    let ended = run("simulate", &folder, &["--duration", "30", "--trace", "/dev/full"]);
+    let arguments = ["--no-traffic", "--duration", "30", "--trace", "/dev/full"];
+    let ended = run("simulate", &folder, &arguments);
     refused(&ended, &folder, "--trace /dev/full: ", "No space left");
 }
 

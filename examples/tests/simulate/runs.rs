@@ -7,13 +7,19 @@ use serde_json::Value;
 use crate::effort::{is_left_to_long_run, pick};
 use crate::program::{folder, run};
 
+/// What traffic control says of the bundled warehouse.
+const NOTES: &str = "\
+note: robots that would start in one place make room, and start at the nearest free vertex: inspector-1 for carrier-14, lifter-9 for carrier-25
+note: traffic: the roadmap has 2553 vertices, for robots with a radius of 0.35 m and a tolerance of 0.05 m
+";
+
 #[test]
 fn the_bundled_run_does_all_tasks() {
     let folder = folder("bundled");
     let ended = run("simulate", &folder, &["--json"]);
     assert_eq!(
         (ended.code, ended.err.as_str()),
-        (Some(0), "report: fleet-report.html\n")
+        (Some(0), format!("{NOTES}report: fleet-report.html\n").as_str())
     );
     let summary: Value = serde_json::from_str(&ended.out).expect("JSON");
     let tasks = &summary["tasks"];
@@ -23,6 +29,7 @@ fn the_bundled_run_does_all_tasks() {
     }
     assert_eq!(summary["complete"], true);
     assert_eq!(summary["robots"], 50);
+    assert_eq!(summary["overlaps"], 0);
     let report = fs::read_to_string(folder.join("fleet-report.html")).expect("a report");
     assert!(report.contains("Fleet run: warehouse"));
     assert!(report.trim_end().ends_with("</html>"));
@@ -35,7 +42,7 @@ fn tables_are_plain_text_in_a_pipe() {
     }
     let folder = folder("tables");
     let ended = run("simulate", &folder, &["--no-report"]);
-    assert_eq!((ended.code, ended.err.as_str()), (Some(0), ""));
+    assert_eq!((ended.code, ended.err.as_str()), (Some(0), NOTES));
     for text in [
         "warehouse, seed 1: 50 robots",
         "500 of 500",
