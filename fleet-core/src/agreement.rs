@@ -205,20 +205,6 @@ pub(crate) fn map_conflict(here: Option<u64>, there: Option<u64>) -> Option<Diff
     })
 }
 
-/// The key under which a witness tells that its journal is a copy.
-const COPY: &str = "copy";
-
-pub(crate) fn copy_setting() -> Setting {
-    Setting {
-        key: COPY.to_string(),
-        value: Vec::new(),
-    }
-}
-
-pub(crate) fn tells_of_copy(theirs: &[Setting]) -> bool {
-    theirs.iter().any(|setting| setting.key == COPY)
-}
-
 /// The key under which a node states its features.
 const FEATURES: &str = "features";
 /// The key under which a node tells what its calendar shows.

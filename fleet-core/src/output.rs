@@ -415,8 +415,21 @@ pub enum Outside {
         "its data folder is empty, and it hears no fleet with a majority: start the fleet's witnesses, recover the fleet if most of them are gone, or found it if the site is new"
     )]
     NotFounded,
+    /// The journal of this witness is empty, and these witnesses do not answer. One of them may remember a fleet.
+    #[error("its data folder is empty, so it waits for {}: a new fleet begins when all witnesses run, or when a person founds it", nodes(.0))]
+    Unanswered(Vec<NodeId>),
+    /// Most witnesses have lost their journals. This other one has kept its journal, but may have missed orders and tasks.
+    #[error(
+        "most witnesses have lost their data folders, and {0} may have missed tasks and halts: a person must decide to go on from its folder"
+    )]
+    MajorityLost(NodeId),
+    /// All witnesses have lost their journals, but this robot remembers their fleet.
+    #[error(
+        "all witnesses have empty data folders, but {0} remembers a fleet: give them their folders back, restore a backup, or found the fleet again"
+    )]
+    Remembered(NodeId),
     /// The journal of this node is of another fleet than the one that works around it.
-    #[error("its data folder is of another fleet, and holds {} open tasks and {} halts that the fleet here lacks: to join this fleet, move the folder aside and start again", .0.tasks, .0.halts)]
+    #[error("its data folder is of another fleet, and holds {} open tasks and {} halts that the fleet here lacks: check that it and the witnesses use the right folders. To join this fleet, move the folder aside and start again", .0.tasks, .0.halts)]
     OtherFleet(Stranger),
     /// This node was a witness, and a person has [recovered](crate::orders::Command::Recover) the fleet without it.
     #[error("the fleet was recovered without this witness, whose data folder holds {} open tasks and {} halts that the fleet may lack: to join again, move the folder aside and start again", .0.tasks, .0.halts)]
@@ -424,14 +437,28 @@ pub enum Outside {
 }
 
 impl Outside {
+    /// Whether the node waits because it has no identity.
+    pub(crate) const fn is_about_empty_journal(&self) -> bool {
+        use Outside::{BesideCopy, MajorityLost, NotFounded, Remembered, Unanswered};
+        matches!(
+            self,
+            BesideCopy(_) | NotFounded | Unanswered(_) | MajorityLost(_) | Remembered(_)
+        )
+    }
+
     /// Whether it is the same cause, whatever time has passed.
     pub(crate) fn is_like(&self, other: &Outside) -> bool {
         match (self, other) {
             (Outside::NameInUse { .. }, Outside::NameInUse { .. })
+            | (Outside::Remembered(_), Outside::Remembered(_))
             | (Outside::OtherFleet(_), Outside::OtherFleet(_)) => true,
             _ => self == other,
         }
     }
+}
+
+fn nodes(nodes: &[NodeId]) -> String {
+    Vec::from_iter(nodes.iter().map(ToString::to_string)).join(", ")
 }
 
 fn list(differences: &[Difference]) -> String {

@@ -126,7 +126,7 @@ pub(crate) fn is_fallback(frame: &[u8]) -> bool {
 /// assert_eq!(decode(&[99], 1024), Err(FrameError::Version(99)));
 /// ```
 pub fn decode(frame: &[u8], limit: usize) -> Result<Message, FrameError> {
-    decode_with_results(frame, limit).map(|(message, _)| message)
+    decode_with_results(untagged(frame).1, limit).map(|(message, _)| message)
 }
 
 pub(crate) fn decode_with_results(
@@ -148,7 +148,7 @@ pub(crate) fn extension(frame: &[u8]) -> Option<u8> {
     }
 }
 
-/// Returns the tag of the fleet that has sent `frame`, if it has one, and the frame that follows the tag. That one may be empty.
+/// Returns the tag of the fleet that has sent `frame`, if it has one, and the frame that follows the tag.
 pub(crate) const fn untagged(frame: &[u8]) -> (Option<Tag>, &[u8]) {
     match frame {
         [VERSION, TAGGED, 0, a, b, c, d, rest @ ..] => (Some([*a, *b, *c, *d]), rest),

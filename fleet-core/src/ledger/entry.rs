@@ -114,6 +114,8 @@ pub enum Entry {
         /// How many of its stops are finished.
         stops: u32,
     },
+    /// How far the witness's [fleet](Entry::Fleet) has come in beginning.
+    Youth(super::Youth),
 }
 
 /// Why bytes could not be read as an entry.

@@ -165,4 +165,5 @@ pub use store::{Known, Ledger, Promise};
 pub use uptime::UptimeMark;
 pub use witness::{Effect, Rules, Said, Witness};
 
+pub use crate::identity::Youth;
 pub use crate::record::{Order, Phase, TaskRecord, TaskState};

@@ -5,6 +5,7 @@ use alloc::vec::Vec;
 use super::contest::favourite;
 use super::{Entry, Witness};
 use crate::epoch::Epoch;
+use crate::identity::Forming;
 use crate::ids::{NodeId, RobotId, TaskId};
 use crate::message::Between;
 use crate::record::{Phase, TaskRecord, TaskState};
@@ -21,8 +22,8 @@ pub(super) struct Recovery {
     pub(super) asks_robots: bool,
     /// Whether it is new in its seat, so that no vote of an earlier start can be under way.
     is_newcomer: bool,
-    /// Whether it must learn from witnesses that have their memory, because only a person may begin the fleet anew.
-    requires_memory: bool,
+    /// What the fleet's identity lets it go by. `None` in a fleet that cannot tell whether it has worked before.
+    forming: Option<Forming>,
     /// What robots have told, in case most witnesses remember nothing.
     recalled: SortedMap<TaskId, TaskRecord>,
     /// What each of the others has under the ids of the tasks that are not accepted.
@@ -62,10 +63,10 @@ impl Witness {
         }
     }
 
-    /// If this witness lacks its memory, it waits for others that know all that the fleet has decided.
-    pub(crate) const fn require_memory(&mut self) {
+    /// Tells a witness that lacks its memory whose answers are enough.
+    pub(crate) const fn set_forming(&mut self, forming: Forming) {
         if let Some(recovery) = &mut self.recovery {
-            recovery.requires_memory = true;
+            recovery.forming = Some(forming);
         }
     }
 
@@ -252,7 +253,9 @@ impl Witness {
         let is_first =
             recovery.is_newcomer || (self.boot == 1 && (!recovery.asks_robots || self.rules.is_new(self.me)));
         let knows_all = quorum.is_in_every_majority(self.me, remembers);
-        if recovery.requires_memory && !knows_all {
+        // The fleet has long decided without a witness that it has left behind.
+        let misses_nothing = |node: NodeId| remembers(node) || self.peers.is_left_behind(node);
+        if recovery.forming == Some(Forming::Over) && !quorum.is_in_every_majority(self.me, misses_nothing) {
             // Those that had no memory may have got it since, so they are asked again.
             let blank = Vec::from_iter(recovery.complete.keys().copied().filter(|peer| !remembers(*peer)));
             if all && let Some(recovery) = &mut self.recovery {
@@ -263,10 +266,10 @@ impl Witness {
         }
         let enough = is_first && knows_all;
         let others_decide = quorum.is_majority(remembers);
-        // Where most remember nothing, and the others are not there, there is nothing to wait for: the fleet begins, or
-        // has lost more than it can.
+        // A fleet that was empty a moment ago need not wait for a witness that has fallen silent since.
         let forgot = |node: NodeId| node == self.me || recovery.complete.get(&node) == Some(&false);
-        let waited = all || recovery.until + self.rules.suspicion <= now;
+        let is_new = recovery.forming == Some(Forming::FromNothing);
+        let waited = all || (is_new && recovery.until + self.rules.suspicion <= now);
         let nothing = recovery.asks_robots && waited && quorum.is_majority(forgot);
         if !(all || enough || nothing) {
             return;

@@ -253,6 +253,7 @@ impl Witness {
             | Entry::Resource(_)
             | Entry::Witnesses(_)
             | Entry::Fleet(_)
+            | Entry::Youth(_)
             | Entry::Unseated
             | Entry::Superseded
             | Entry::Parcel(_)

@@ -14,10 +14,7 @@ use crate::{movement, resource, rollout, store};
 
 /// Returns what `frame` holds, or why it cannot be read. The text is for people, and may change with any version.
 pub fn describe_frame(frame: &[u8]) -> String {
-    let frame = match wire::untagged(frame) {
-        (Some(_), []) => frame,
-        (_, untagged) => untagged,
-    };
+    let (_, frame) = wire::untagged(frame);
     let text = match wire::extension(frame) {
         Some(identity::KIND) => extension::<identity::IdentityMessage>(frame),
         Some(handover::KIND) => extension::<handover::HandoverMessage>(frame),

@@ -48,6 +48,7 @@ impl Sim {
             }
             SimEvent::Incident(number) => self.incident(number, observer),
             SimEvent::Succession => self.stir_succession(observer),
+            SimEvent::TendFolders => self.tend_swapped_folders(observer),
             SimEvent::TrustCopies => self.trust_copies(observer),
             SimEvent::EndTwin(number) => self.end_twin(number, observer),
         }

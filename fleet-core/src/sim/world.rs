@@ -78,6 +78,8 @@ pub(super) enum SimEvent {
     EndTwin(usize),
     /// A person trusts the copies from which all witnesses have started.
     TrustCopies,
+    /// A person looks for data folders that are of another fleet.
+    TendFolders,
     /// In a storm: people write a document, and perhaps something befalls a witness.
     Succession,
 }

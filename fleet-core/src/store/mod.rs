@@ -55,8 +55,8 @@ pub(crate) const RECEIPTS: &str = "fleet-core/receipts";
 pub(crate) const WITNESSES: &str = "fleet-core/witnesses";
 /// The document with the witnesses that [stay away](crate::ledger::absence).
 pub(crate) const ABSENCES: &str = "fleet-core/absences";
-/// The document with the [identity](crate::Identity) of a fleet that has started by itself.
-pub(crate) const IDENTITY: &str = "fleet-core/identity";
+/// Journals of release 0.1 may have this document. Nothing reads it, since they have the identity as an entry too.
+const IDENTITY: &str = "fleet-core/identity";
 /// The kind of the store's frames.
 pub(crate) const KIND: u8 = 65;
 /// The node's own documents change often, so no event tells of them. They do not count towards [`MAX_DOCUMENTS`].

@@ -20,6 +20,7 @@ pub(super) fn event(name: &str, event: &Event) {
             "{name} does not hear a majority of the witnesses, so it cannot renew its leases: check its link, and that the orchestrators or the other robots run"
         ),
         Event::Majority(true) => info!("{name} hears a majority of the witnesses again"),
+        Event::KeptOut(why @ Outside::Unanswered(_)) => warn!("{}", kept_out(name, why)),
         Event::KeptOut(why) if !map::is_about_map(event) => error!("{}", kept_out(name, why)),
         Event::RobotRefused(robot) => {
             error!("{}", traffic::refused(&robot_name(*robot)));
@@ -43,6 +44,10 @@ pub fn kept_out(name: &str, why: &Outside) -> String {
         }
         Outside::NotFounded => {
             ". Use `fleetctl found` or `fleetctl recover`, or in Rust `Fleet::found` or `Fleet::recover`"
+        }
+        Outside::Unanswered(_) | Outside::Remembered(_) => " with `fleetctl found`",
+        Outside::MajorityLost(_) => {
+            ". Stop that orchestrator, run it once with --trust-copy, and start it again. Without servers, use `fleetctl recover`"
         }
         _ => "",
     };

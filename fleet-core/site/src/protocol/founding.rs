@@ -7,7 +7,7 @@ use super::halts::HaltRecord;
 use super::question::{Question, Verb};
 use crate::names;
 
-/// Begins a new fleet whose settings have `succession.require_founding`. Most of its first witnesses must run.
+/// Begins a new fleet that waits for a person. Most of its first witnesses must run.
 ///
 /// The order is refused if a robot in reach has the data folder of a fleet. It takes a few seconds, and is refused
 /// [for now](super::Problem) until it is done. So ask again, under the same id.

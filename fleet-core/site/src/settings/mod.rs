@@ -130,6 +130,12 @@ impl Settings {
                 "is missing: rounds need the site's time zone, as Europe/Berlin",
             ));
         }
+        if file.fleet.is_none() && (file.link.discover || file.link.multicast) {
+            let why = "is missing: programs that find each other by multicast need a name that no other site on the network \
+                       has. Give all of them a line such as `fleet = \"plant-7\"`. A site that has run without a name keeps \
+                       its old one with `fleet = \"fleet\"`";
+            return Err(Wrong::new("fleet", why));
+        }
         file.lists.check()?;
         file.succession.rules(&config.witnesses, file.tls.is_some())?;
         if file.cut_off.works && file.tls.is_some() && !file.robots_may.contains(&Right::Submit) {
@@ -357,10 +363,6 @@ impl Settings {
         let rules = self
             .succession
             .rules(&self.config.witnesses, self.tls.is_some())?;
-        if self.succession.require_founding && !self.is_among_robots && self.names_orchestrators {
-            let why = "is for a fleet whose witnesses are robots, and these settings name orchestrators";
-            return Err(Wrong::new("succession.require_founding", why));
-        }
         let is_open = self.config.witnesses == fleet_core::Edition::VACANT;
         if is_open
             && self

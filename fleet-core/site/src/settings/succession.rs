@@ -18,8 +18,8 @@ pub struct SuccessionTable {
     /// The robots that may become witnesses, in addition to those in `witnesses`. By default, all robots may, but with
     /// certificates only the first witnesses.
     pub among: Option<Vec<String>>,
-    /// Whether robots with empty data folders wait until a person *founds the fleet* (see
-    /// `docs/src/alone.md#one-fleet-for-life`). This is only for a fleet without servers. Without `witnesses`, the
+    /// Whether programs with empty data folders wait until a person *founds the fleet* (see
+    /// `docs/src/operations.md#one-fleet-for-life`). Without `orchestrators` and `witnesses`, the fleet has no servers, and the
     /// founding chooses the first witnesses among the robots that run. The default is `false`.
     pub require_founding: bool,
 }

@@ -57,8 +57,8 @@ impl Coordinator {
         self.facts.witness.note_newcomer();
     }
 
-    pub(crate) const fn require_memory(&mut self) {
-        self.facts.witness.require_memory();
+    pub(crate) const fn set_forming(&mut self, forming: crate::identity::Forming) {
+        self.facts.witness.set_forming(forming);
     }
 
     /// Robots will tell what they know, if that is so.

@@ -7,7 +7,7 @@
 //! witness that knows of a rival does not count the time in which it hears nobody.
 //!
 //! A witness whose journal is a copy stays outside, with all that the copy holds, until it hears a witness that has a memory
-//! of its own. Meanwhile witnesses without memory stay outside too.
+//! of its own.
 
 use alloc::vec::Vec;
 
@@ -256,10 +256,12 @@ impl Gate {
         // A process that has just ended is still thought to be there for a moment, and a copy or a new robot soon hears the others.
         let may_pass = matches!(
             outside,
-            Outside::NameInUse { .. } | Outside::Copy | Outside::BesideCopy(_) | Outside::NotFounded
-        );
+            Outside::NameInUse { .. } | Outside::Copy | Outside::OtherFleet(_)
+        ) || outside.is_about_empty_journal();
         let lasts = has_worked || !may_pass || now.since(self.objected.unwrap_or(now)) >= patience(config);
-        if lasts && !self.told.as_ref().is_some_and(|told| told.is_like(&outside)) {
+        // If all witnesses have answered, the fleet is about to begin.
+        let has_cause = outside != Outside::Unanswered(Vec::new());
+        if lasts && has_cause && !self.told.as_ref().is_some_and(|told| told.is_like(&outside)) {
             out.event(Event::KeptOut(outside.clone()));
             self.told = Some(outside);
         }
@@ -275,6 +277,14 @@ impl Gate {
         (self.is_barred, self.next) = (false, now);
         (self.begun, self.calm, self.objected, self.told) = (None, None, None, None);
         self.answers.clear();
+    }
+
+    /// A witness is there, but may not let robots join yet. A robot gives it time.
+    pub(crate) fn wait_for_witness(&mut self, me: NodeId, now: Time, config: &Config) {
+        let begun = self.begun.unwrap_or(now);
+        if !config.is_witness(me) && !self.inside && now < begun + patience(config) * WITNESSES {
+            self.calm = Some(now);
+        }
     }
 
     /// It asks the others, `robots` among them, whether it still has its place.
@@ -331,7 +341,6 @@ impl Gate {
         let mut settings = agreement::settings(config);
         settings.extend(self.map.map(agreement::map_setting));
         settings.extend_from_slice(self.agreed.settings());
-        settings.extend(self.copied.then(agreement::copy_setting));
         settings.push(agreement::features_setting());
         settings.extend(self.are_all_current.then(agreement::current_setting));
         Introduction {
@@ -470,35 +479,22 @@ impl Gate {
         !self.answers.is_empty()
     }
 
-    /// Why a witness must wait for one with a memory of its own. The only witness has nobody to wait for.
-    fn wait_for_memory(&self, me: NodeId, is_blank: bool, config: &Config) -> Option<Outside> {
-        let witnesses = config.witnesses.iter().chain(&config.successors).copied();
-        let mut others = witnesses.filter(|node| *node != me && config.is_witness(me));
-        if self.copied {
-            let waits = !self.inside && !self.has_heard_memory && others.next().is_some();
-            return waits.then_some(Outside::Copy);
-        }
-        let copy = others.find(|node| is_blank && self.register.waits_as_copy(*node));
-        copy.map(Outside::BesideCopy)
+    /// Why a copy must wait for a witness with a memory of its own. The only witness has nobody to wait for.
+    fn wait_for_memory(&self, me: NodeId, config: &Config) -> Option<Outside> {
+        let waits = self.copied && !self.inside && !self.has_heard_memory;
+        (waits && config.is_witness(me) && config.quorum().all().len() > 1).then_some(Outside::Copy)
     }
 
-    /// What to do now. A witness `is_blank` if it lacks its memory.
-    pub(crate) fn look(
-        &mut self,
-        me: NodeId,
-        (boot, is_blank): (u32, bool),
-        now: Time,
-        config: &Config,
-    ) -> Step {
+    /// What a process with the restart count `boot` has to do now.
+    pub(crate) fn look(&mut self, me: NodeId, boot: u32, now: Time, config: &Config) -> Step {
         let patience = patience(config);
         self.answers
             .retain(|_, (at, _)| *at + patience > now || self.inside);
         let is_witness = config.is_witness(me);
         let begins = |node: &NodeId| self.register.get(*node).is_some_and(|known| !known.inside);
-        let begun = *self.begun.get_or_insert(now);
-        let waits = !is_witness && !self.inside && now < begun + patience * WITNESSES;
-        if waits && self.answers.keys().any(begins) {
-            self.calm = Some(now); // a witness is still at the gate itself
+        self.begun.get_or_insert(now);
+        if self.answers.keys().any(begins) {
+            self.wait_for_witness(me, now, config);
         }
         let doubted = self.is_doubted(now, config);
         if doubted {
@@ -510,7 +506,7 @@ impl Gate {
         }
         let calm = *self.calm.get_or_insert(now);
         let objection = self.objection(me, config);
-        if let Some(outside) = objection.or_else(|| self.wait_for_memory(me, is_blank, config)) {
+        if let Some(outside) = objection.or_else(|| self.wait_for_memory(me, config)) {
             self.calm = Some(now);
             self.objected.get_or_insert(now);
             self.has_rival |= matches!(outside, Outside::NameInUse { .. });
@@ -638,7 +634,7 @@ mod tests {
             other.inside = true;
             gate.meet(WITNESS, &other, 3, NOW, &config);
         }
-        matches!(gate.look(ROBOT, (3, false), NOW, &config), Step::Stay(_))
+        matches!(gate.look(ROBOT, 3, NOW, &config), Step::Stay(_))
     }
 
     #[test]

@@ -301,12 +301,6 @@ impl Register {
         known.is_some_and(|known| known.process.is_none() || known.conflicts)
     }
 
-    /// Whether `node` waited outside when it was last heard, because its journal is a copy. Its silence changes nothing.
-    pub(crate) fn waits_as_copy(&self, node: NodeId) -> bool {
-        let known = self.get(node).filter(|known| !known.inside);
-        known.is_some_and(|known| agreement::tells_of_copy(&known.settings))
-    }
-
     /// The answer to the process that works as `node`, if that has introduced itself.
     pub(super) fn admission(&self, node: NodeId) -> Option<Admission> {
         let known = self.get(node)?;

@@ -21,6 +21,8 @@ impl Node {
     /// - **A robot takes over the [settings](crate::Config)** of its witnesses, except `stopping`, `degrade`, `restore`
     ///   and `limits`.
     /// - **A witness without its memory** learns the tasks from the other witnesses and the robots.
+    /// - **The fleet has an [identity](crate::Identity).** It begins when all witnesses answer that their journals are
+    ///   empty, and no robot in reach remembers a fleet. A node stays with the fleet that it first joined.
     ///
     /// [`Event::Joined`](crate::Event::Joined) tells when the node takes part. If no node answers, that takes
     /// [`suspicion`](crate::Config::suspicion) plus twice [`retry`](crate::Config::retry). A witness that was told
@@ -29,6 +31,7 @@ impl Node {
     pub fn joining(mut self, process: u64) -> Self {
         self.note(|| Input::Joining(process));
         self.me.gate.close(process, false);
+        self.parts.lineage.look_soon();
         self.parts.set_process(process);
         self
     }
@@ -52,11 +55,23 @@ impl Node {
     /// learns from the others. The only witness of a fleet goes on from the copy, unless a robot knows of later starts.
     ///
     /// If the journals of all witnesses are copies, none takes part, and each keeps its content. To go on from these, stop
-    /// all nodes, and start the witnesses without this call.
+    /// all nodes, and start the witnesses with [`trusted`](Self::trusted) in place of this call.
     #[must_use]
     pub fn copied(mut self) -> Self {
         self.note(|| Input::Copied);
         self.me.gate.mark_as_copy();
+        self
+    }
+
+    /// Lets the fleet go on from the journal of this witness, although most witnesses have lost theirs. Call this after
+    /// [`with_memory`](Self::with_memory), and only when a person has decided so: the journal may lack tasks and halts.
+    ///
+    /// Witnesses with empty journals then learn from this one, as soon as all of them run. The robots stay with the fleet,
+    /// even if the journal is older than its identity.
+    #[must_use]
+    pub fn trusted(mut self) -> Self {
+        self.note(|| Input::Trusted);
+        self.parts.lineage.trust(&mut self.out);
         self
     }
 
@@ -124,14 +139,13 @@ impl Node {
         self.me.takes_part()
     }
 
-    /// Keeps this node from ever beginning a fleet by itself. Call this on every node of a fleet that
-    /// [replaces its witnesses](Self::manage_witnesses), after [`with_memory`](Self::with_memory).
+    /// Keeps this node from ever beginning a fleet by itself. Call this on every node, after [`with_memory`](Self::with_memory).
     ///
     /// A first start looks the same as one after a lost disk. So a node with an empty journal is
     /// [kept out](crate::output::Outside::NotFounded) until it hears a fleet that has a majority, or until a person
     /// [founds](crate::orders::Command::Found) one. A node whose journal has a fleet goes on with that fleet.
     ///
-    /// Such a fleet need not name its first witnesses: see [`Edition::VACANT`](crate::Edition::VACANT).
+    /// If the fleet [replaces its witnesses](Self::manage_witnesses), it need not name its first witnesses: see [`Edition::VACANT`](crate::Edition::VACANT).
     pub fn require_founding(&mut self) {
         self.note(|| Input::RequireFounding);
         self.parts.lineage.require_founding();

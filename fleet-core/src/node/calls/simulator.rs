@@ -1,6 +1,7 @@
 //! What the simulator's checkers ask of a node, beyond the public calls.
 
 use crate::edition::Edition;
+use crate::identity::Tag;
 use crate::ids::TaskId;
 use crate::node::Node;
 use crate::standing::Urgency;
@@ -10,6 +11,11 @@ impl Node {
     /// does not count.
     pub(crate) fn has_memory(&self) -> bool {
         self.takes_part() && self.coordinator.is_some() && !self.is_copy() && !self.lacks_memory()
+    }
+
+    /// The tag of the fleet that this node belongs to.
+    pub(crate) fn fleet_tag(&self) -> Option<Tag> {
+        self.parts.lineage.tag()
     }
 
     /// Whether this witness works although no node has said that its name is free.

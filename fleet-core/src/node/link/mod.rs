@@ -116,7 +116,7 @@ impl Link {
             if is_barred || is_needless(&outgoing, me, config) || !self.limiter.admits(&outgoing) {
                 continue;
             }
-            if !is_about_identity && let Some(tag) = lineage.tag_for(&outgoing, me, config) {
+            if !is_about_identity && let Some(tag) = lineage.tag() {
                 outgoing.frame = identity::tagged(tag, &outgoing.frame);
             }
             let longest = config.limits.frame.min(self.longest.unwrap_or(usize::MAX));

@@ -161,6 +161,7 @@ impl Replay {
             Input::Refusal(error) => node.as_mut()?.handle_refusal(error),
             Input::Rights(rights) => node.as_mut()?.set_rights(rights),
             Input::Succession(rules) => node.as_mut()?.manage_witnesses(rules),
+            Input::Trusted => *node = Some(node.take()?.trusted()),
             Input::RequireFounding => node.as_mut()?.require_founding(),
             Input::HandOver => node.as_mut()?.hand_over(),
             Input::CutOff(rules) => node.as_mut()?.set_cut_off(rules),

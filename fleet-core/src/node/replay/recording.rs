@@ -76,6 +76,7 @@ pub(crate) enum Input<'a> {
     RequireFounding,
     AskStatus(Time, TaskId),
     AskHalts(Time),
+    Trusted,
     ExpectRealBodies,
     RequireTrafficChoice,
 }

@@ -102,13 +102,15 @@ impl Node {
 
     /// Introduces this process if that is due, and does what follows from the answers.
     pub(crate) fn see_gate(&mut self, now: Time, travel: &mut dyn Travel) {
+        if self.me.gate.asks() && self.identity().awaits_fleet() {
+            self.review_identity(now, travel);
+        }
         if !self.me.gate.asks() || self.me.gate.is_barred() {
             return;
         }
         let mut taught = false;
         loop {
-            let start = (self.me.boot, self.lacks_memory());
-            match self.me.gate.look(self.me.id, start, now, &self.config) {
+            match self.me.gate.look(self.me.id, self.me.boot, now, &self.config) {
                 Step::Wait => break,
                 Step::Recount(boot) => {
                     self.leave(now, travel);

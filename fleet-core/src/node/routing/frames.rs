@@ -52,7 +52,7 @@ impl Node {
             self.handle_identity(now, from, wire::decode_extension(frame, limit)?, travel);
             return Ok(());
         }
-        if !self.identity().is_of_own_fleet(now, from, tag) || (tag.is_some() && frame.is_empty()) {
+        if !self.identity().is_of_own_fleet(now, from, tag) {
             return Ok(());
         }
         match wire::extension(frame) {
@@ -70,7 +70,7 @@ impl Node {
             }
             Some(succession::KIND) => {
                 let message = wire::decode_extension(frame, limit)?;
-                if let Some(edition) = self.succession().receive(now, (from, tag.is_some()), message) {
+                if let Some(edition) = self.succession().receive(now, from, message) {
                     self.take_edition(edition, now);
                 }
             }
@@ -109,6 +109,10 @@ impl Node {
             self.replaced(now, from, travel);
         }
         if passage != Passage::Stranger {
+            // Until a witness has its memory, the robots of a fleet that it has forgotten may still be on their way.
+            if matches!(message, Message::Heartbeat(_)) && from != self.me.id && !self.lacks_memory() {
+                self.parts.lineage.confirm(&mut self.out);
+            }
             self.with(now, travel, |node, cx| {
                 node.handle_with_results(from, message, results, cx)
             });

@@ -145,8 +145,8 @@ impl Node {
             calendar: self.calendar,
             rotation: &self.parts.rotation,
             hearing: &self.parts.hearing,
+            attendance: &self.parts.attendance,
             halts: &self.parts.halts,
-            store: &self.store,
             robot: self.robot.as_ref(),
             coordinator: self.coordinator.as_ref(),
         }
@@ -158,7 +158,7 @@ impl Node {
             out: &mut self.out,
             me: &self.me,
             config: &self.config,
-            lineage: &self.parts.lineage,
+            is_ordered: self.parts.lineage.is_ordered(),
             hearing: &self.parts.hearing,
             store: &self.store,
             coordinator: self.coordinator.as_ref(),

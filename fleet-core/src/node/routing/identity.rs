@@ -1,14 +1,13 @@
 //! Carries out what the comparison of [identities](crate::node::witnesses::identity) has decided.
 
 use crate::edition::Edition;
-use crate::identity::Identity;
+use crate::identity::{Identity, Tag};
 use crate::ids::NodeId;
 use crate::ledger::Entry;
 use crate::node::Node;
 use crate::node::witnesses::identity::{Advance, IdentityMessage, Transition, addressees, halt_of_recovery};
 use crate::orders::{Order, Outcome, Progress, Stage};
 use crate::planted::{self, Bug};
-use crate::store::IDENTITY;
 use crate::time::Time;
 use crate::transport::Destination;
 use crate::travel::Travel;
@@ -21,6 +20,7 @@ impl Node {
         message: IdentityMessage,
         travel: &mut dyn Travel,
     ) {
+        let had = self.parts.lineage.tag();
         match message {
             // The reader of frames has looked at the tag already.
             IdentityMessage::Tag(_) => {}
@@ -28,7 +28,11 @@ impl Node {
                 if !planted::is(Bug::NoFleetCheck) || self.parts.lineage.identity().is_none() {
                     let transition = self.identity().judge_card(from, &card, now);
                     self.make_transition(transition, now, travel);
-                    self.identity().note_card(from, *card, now);
+                    self.identity().review_youth(now);
+                    self.identity().note_stranger(from, &card, now);
+                }
+                if had.is_none() && (self.config.is_witness(from) || self.me.gate.is_newcomer()) {
+                    self.me.gate.wait_for_witness(self.me.id, now, &self.config);
                 }
                 if asks {
                     self.identity().send_card(Destination::Node(from), false, now);
@@ -41,7 +45,28 @@ impl Node {
                 self.identity().send_card(Destination::Node(from), false, now);
             }
         }
+        self.see_new_tag(had, now);
         self.see_bar(now, travel);
+    }
+
+    /// Lets a witness draw an identity or go on with a young one, and keeps it out while it has none.
+    pub(super) fn review_identity(&mut self, now: Time, travel: &mut dyn Travel) {
+        let had = self.parts.lineage.tag();
+        self.identity().review_youth(now);
+        self.see_new_tag(had, now);
+        self.see_bar(now, travel);
+    }
+
+    /// The fleet has dropped what this node has said under the tag that it `had`, so the node introduces itself again.
+    fn see_new_tag(&mut self, had: Option<Tag>, now: Time) {
+        if had == self.parts.lineage.tag() || !self.me.gate.asks() {
+            return;
+        }
+        self.me.gate.introduce_soon(now);
+        // Its new robots may know another process of its name.
+        if had.is_some() && self.takes_part() && self.config.is_witness(self.me.id) {
+            self.me.gate.ask_again(now, 0, &self.config);
+        }
     }
 
     /// Runs after every frame and timeout.
@@ -49,19 +74,13 @@ impl Node {
         if let Some(coordinator) = &mut self.coordinator {
             self.parts.lineage.brief(coordinator, &self.me, &self.config);
         }
-        // Without an identity the journal must stay readable for earlier builds.
-        let may_mark = self.parts.lineage.identity().is_some() && self.robot.is_some() && self.takes_part();
+        let may_get_seat = self.robot.is_some() && self.parts.rotation.is_willing();
+        let may_mark = may_get_seat && self.parts.lineage.identity().is_some() && self.takes_part();
         self.parts
             .rotation
             .track_abstention(may_mark, &self.me, self.coordinator.as_mut(), &mut self.out);
-        if let Some(document) = self.identity().name_fleet(now) {
-            // A write that fails is tried again at the next look.
-            let _ = self.with(now, travel, |node, cx| {
-                node.write_document(IDENTITY, 0, document, cx)
-            });
-        }
         if self.parts.lineage.begin_look(now, &self.config) {
-            self.see_bar(now, travel);
+            self.review_identity(now, travel);
             self.identity().end_look(now);
         }
     }
@@ -103,14 +122,19 @@ impl Node {
             Some(Transition::Begin(identity, edition)) => self.begin_with(identity, edition, now, travel),
             Some(Transition::Recover(identity, edition)) => {
                 // The journal must have the halt before it has the new witnesses.
-                let (halt, name) = (halt_of_recovery(), (identity.draw, usize::MAX));
-                let _ = self.with(now, travel, |node, cx| {
-                    node.halts().add_halt(&halt, name, &mut Outcome::default(), cx)
-                });
+                self.halt_for_recovery(identity.draw, now, travel);
                 self.parts.lineage.keep(identity, &mut self.out);
                 self.take_edition(edition, now);
             }
         }
+    }
+
+    /// Gives the halt of the recovery that has drawn the number `draw`.
+    fn halt_for_recovery(&mut self, draw: u64, now: Time, travel: &mut dyn Travel) {
+        let (halt, name) = (halt_of_recovery(), (draw, usize::MAX));
+        let _ = self.with(now, travel, |node, cx| {
+            node.halts().add_halt(&halt, name, &mut Outcome::default(), cx)
+        });
     }
 
     /// Takes an `identity`, and drops what this node has had as a witness or an observer.
@@ -130,11 +154,17 @@ impl Node {
             // It comes back through the gate, as any node does that has just got its identity.
             self.me.gate.keep_out();
         }
-        let is_founder =
-            identity.recoveries == 0 && edition.number == identity.edition && self.me.is_named_in(&identity);
+        let is_founder = identity.is_ordered()
+            && identity.keepers.is_empty()
+            && edition.number == identity.edition
+            && self.me.is_named_in(&identity);
+        let recovery = (is_founder && identity.recoveries > 0).then_some(identity.draw);
         self.out.store(Entry::Unseated);
         self.parts.lineage.keep(identity, &mut self.out);
         self.begin_under(edition, is_founder, now);
+        if let Some(draw) = recovery {
+            self.halt_for_recovery(draw, now, travel);
+        }
     }
 
     fn see_bar(&mut self, now: Time, travel: &mut dyn Travel) {

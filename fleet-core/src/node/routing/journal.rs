@@ -22,7 +22,6 @@ impl Node {
             self.count_from(last.saturating_add(1));
         }
         Entry::remove_dropped(&mut entries, self.me.id);
-        self.parts.lineage.note_past(&entries);
         self.recover_seat(&mut entries);
         self.parts.recover(&mut entries);
         self.store.recover(&mut entries);
@@ -69,7 +68,7 @@ impl Node {
         entries.extend(of_parts.extract_if(.., |entry| {
             matches!(
                 entry,
-                Entry::Fleet(_) | Entry::Superseded | Entry::NoVoteSince(_) | Entry::Witnesses(_)
+                Entry::Fleet(_) | Entry::Youth(_) | Entry::Superseded | Entry::NoVoteSince(_) | Entry::Witnesses(_)
             )
         }));
         let of_witness = self.coordinator.iter().flat_map(Coordinator::memory);

@@ -244,7 +244,7 @@ impl Routing<'_> {
             // The next step tries again.
             let _ = self.write_document(RECEIPTS, version, receipts, cx);
         }
-        self.parts.handover.step(me, cx);
+        self.parts.handover.step(cx);
         if self.store.next_timeout().is_some() {
             self.store.step(self.store_host(cx.config), cx);
         }

@@ -170,7 +170,7 @@ fn outlasts_seat(entry: &Entry, me: NodeId) -> bool {
         Entry::Halt(flag) => flag.robot == me.robot(),
         Entry::Commitment(commitment) => commitment.robot() == me.robot(),
         Entry::Document { name, .. } => store::is_kept_by_robots(name),
-        Entry::Fleet(_) | Entry::Superseded | Entry::Parcel(_) | Entry::HandedOver => true,
+        Entry::Fleet(_) | Entry::Youth(_) | Entry::Superseded | Entry::Parcel(_) | Entry::HandedOver => true,
         _ => false,
     }
 }

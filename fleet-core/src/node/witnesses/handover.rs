@@ -12,12 +12,10 @@ use crate::agreement::encode;
 use crate::config::Limits;
 use crate::context::Context;
 use crate::coordinator::{Coordinator, SubmitError};
-use crate::features::Features;
 use crate::halt::Table;
 use crate::ids::{NodeId, TaskId, scramble_bytes};
 use crate::ledger::{Content, Entry, Order, Parcel, TaskRecord};
 use crate::node::Succession;
-use crate::node::admission::process::Process;
 use crate::node::halts::HaltHandler;
 use crate::node::part::Part;
 use crate::output::{Event, Outbox};
@@ -104,7 +102,7 @@ impl Handover {
     }
 
     /// Sends the first parcel to the witnesses that lack it, once in a heartbeat.
-    pub(crate) fn step(&mut self, me: &Process, cx: &mut Context<'_>) {
+    pub(crate) fn step(&mut self, cx: &mut Context<'_>) {
         let Some(parcel) = self.parcels.front() else {
             return;
         };
@@ -113,7 +111,7 @@ impl Handover {
         }
         let message = HandoverMessage::Parcel(parcel.clone());
         for witness in cx.config.quorum().all() {
-            if !self.stored_by.contains_key(witness) && !me.knows_lack(*witness, Features::IDENTITY) {
+            if !self.stored_by.contains_key(witness) {
                 cx.out
                     .send_extension(Destination::Node(*witness), Class::Control, KIND, &message);
             }
@@ -131,7 +129,7 @@ impl Handover {
     ) -> Option<Parcel> {
         match message {
             HandoverMessage::Parcel(parcel) => {
-                let is_believed = rules?.allows(from) || self.first_witnesses.contains(&from);
+                let is_believed = rules.is_some_and(|rules| rules.allows(from)) || self.first_witnesses.contains(&from);
                 (is_believed && cx.config.is_witness(me)).then_some(parcel)
             }
             HandoverMessage::Stored(answered, refused) => {

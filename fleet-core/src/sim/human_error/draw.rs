@@ -16,7 +16,7 @@ const CALENDAR: u32 = 1_000_000;
 
 impl Astray {
     /// Adds mistakes of people to a storm, drawn from the seed of the storm. Its nodes ask the others before they take
-    /// part, except for those with the first version of the program.
+    /// part.
     pub fn draw(storm: Storm) -> Self {
         let mut random = Random::new(storm.seed ^ SEED_SALT);
         let mut case = Astray {
@@ -24,7 +24,8 @@ impl Astray {
             ..Astray::from(storm)
         };
         if random.chance(0.25) {
-            case.draw_versions(&mut random);
+            case.draw_swaps(&mut random);
+            case.draw_folders(&mut random);
         } else {
             case.draw_settings(&mut random);
             case.draw_folders(&mut random);
@@ -35,18 +36,14 @@ impl Astray {
         case
     }
 
-    /// Some programs are of the first version, some are replaced by others. What only nodes that ask can bear is not drawn
-    /// then.
-    fn draw_versions(&mut self, random: &mut Random) {
-        let (nodes, share) = (self.storm.nodes(), random.corner(0.0, 1.0));
-        self.first_version = nodes.iter().copied().filter(|_| random.chance(share)).collect();
-        for _ in 0..random.below(4) {
-            let node = random.pick(&nodes);
-            let what = Slip::Version {
-                restart: restart(random),
-                asks: random.chance(0.5),
-            };
-            self.incident(node, random.between(0.0, LAST), what);
+    /// Witnesses get the folders of another site. Only a majority of the others can tell which site is the right one.
+    fn draw_swaps(&mut self, random: &mut Random) {
+        let witnesses = self.storm.config.witnesses.clone();
+        for _ in 0..(1 + random.below(3)) * u32::from(witnesses.len() >= 3) {
+            let longest = (MENDED - LAST) / 2.0;
+            let (restart, until) = (random.span(0.05, longest), random.span(1.0, longest));
+            let (node, at) = (random.pick(&witnesses), random.between(0.0, LAST));
+            self.incident(node, at, Slip::Swap { restart, until });
         }
     }
 

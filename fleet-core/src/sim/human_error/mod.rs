@@ -4,8 +4,9 @@ mod copies;
 mod draw;
 mod run;
 mod state;
+mod swaps;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use super::happening::Observer;
@@ -18,8 +19,8 @@ use crate::time::Time;
 
 pub(super) use state::HumanErrors;
 
-/// A storm that also injects human errors: people lose data folders, start a process twice, change the settings of a
-/// node, or mix versions. The nodes [ask](crate::Node::joining) the others before they take part.
+/// A storm that also injects human errors: people lose or mix up data folders, start a process twice, or change the
+/// settings of a node. The nodes [ask](crate::Node::joining) the others before they take part.
 ///
 /// # Example
 /// ```
@@ -35,8 +36,6 @@ pub struct Astray {
     pub storm: Storm,
     /// Whether nodes ask the others before they take part. If `false`, only the storm is run, without the fields below.
     pub asks: bool,
-    /// Nodes that start with the first version of the program, which does not ask.
-    pub first_version: BTreeSet<NodeId>,
     /// Nodes that start with settings that differ from those of the fleet.
     pub odd: BTreeMap<NodeId, Odd>,
     /// Mistakes that people make during the run.
@@ -100,12 +99,12 @@ pub enum Slip {
         /// of them, that process stays in any case.
         first: bool,
     },
-    /// The process of the node is stopped, and starts again with another version of the program.
-    Version {
+    /// The process of a witness is stopped, and starts again with the data folder of another site.
+    Swap {
         /// Time until the process starts again.
         restart: Duration,
-        /// Whether the new version asks the others before it takes part.
-        asks: bool,
+        /// Time from then until a person empties the folder.
+        until: Duration,
     },
     /// The process of the node is stopped, and starts again with other settings.
     Settings {
@@ -154,7 +153,6 @@ impl From<Storm> for Astray {
         Astray {
             storm,
             asks: false,
-            first_version: BTreeSet::new(),
             odd: BTreeMap::new(),
             incidents: Vec::new(),
             replaces_witnesses: false,
@@ -165,8 +163,6 @@ impl From<Storm> for Astray {
 impl Case for Astray {
     fn sift(&mut self, parts: &mut Parts<'_>) {
         self.storm.sift(parts);
-        self.first_version
-            .retain(|node| parts.keeps("first version", &format_args!("{node:?}")));
         self.odd
             .retain(|node, odd| parts.keeps("settings", &format_args!("{node:?}, {odd:?}")));
         parts.list("incident", &mut self.incidents);
@@ -241,7 +237,7 @@ mod tests {
                 assert_eq!(left, expected);
             }
             let none = storm.without(&(0..parts.len()).collect::<Vec<_>>());
-            assert!(none.incidents.is_empty() && none.odd.is_empty() && none.first_version.is_empty());
+            assert!(none.incidents.is_empty() && none.odd.is_empty());
         }
         assert!(incidents > 20);
     }

@@ -1,9 +1,9 @@
-//! What people do to nodes, done: folders that are lost, programs that are replaced, names that two processes have.
+//! What people do to nodes, done: folders that are lost, settings that differ, names that two processes have.
 
 use std::time::Duration;
 
 use super::state::Twin;
-use super::{Astray, Incident, Slip};
+use super::{Astray, Incident, Slip, swaps};
 use crate::ids::{NodeId, scramble};
 use crate::sim::happening::Observer;
 use crate::sim::mishap::Trouble;
@@ -32,7 +32,7 @@ impl Sim {
             let settings = case.odd.get(&id).and_then(|odd| odd.settings(&sim.config));
             let place = &mut sim.slots[k];
             place.program = Program {
-                asks: !case.first_version.contains(&id),
+                asks: true,
                 settings,
                 numbers: scramble(case.storm.seed ^ scramble(k as u64)),
                 ..place.program.clone()
@@ -41,11 +41,10 @@ impl Sim {
             place.node = place.next_start(&sim.config, true)?;
         }
         // None of them knows at first whether the fleet has worked before.
-        let witnesses = sim.config.witnesses.iter();
-        sim.human_errors.forgetful = witnesses
-            .filter(|node| !case.first_version.contains(node))
-            .copied()
-            .collect();
+        sim.human_errors.forgetful = sim.config.witnesses.iter().copied().collect();
+        if !case.incidents.is_empty() {
+            sim.agenda.enter(sim.now + swaps::ROUND, SimEvent::TendFolders);
+        }
         for (number, Incident { node, at, what }) in case.incidents.iter().enumerate() {
             if let Slip::Twin { .. } = what {
                 sim.add_twin(number, *node, case);
@@ -122,14 +121,13 @@ impl Sim {
                 self.slots[slot].boot = boot.saturating_sub(1);
                 (restart, false)
             }
-            Slip::Version { restart, asks } => {
-                self.count(
-                    node,
-                    "program of a witness replaced",
-                    "program of a robot replaced",
-                );
-                self.slots[slot].program.asks = asks;
-                (restart, true)
+            Slip::Swap { restart, until } => {
+                if !self.slots[slot].up || !self.may_swap(slot) || !self.may_forget(node) {
+                    return;
+                }
+                *self.human_errors.counts.entry("folder of a witness swapped").or_default() += 1;
+                self.swap_folder(slot, restart + until);
+                (restart, false)
             }
             Slip::Settings { restart, odd } => {
                 self.count(

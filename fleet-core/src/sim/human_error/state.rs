@@ -19,6 +19,8 @@ pub(in crate::sim) struct HumanErrors {
     pub(super) twins: SortedMap<usize, Twin>,
     /// Witnesses that have lost their memory, or may have, and did not get it back.
     pub(super) forgetful: SortedSet<NodeId>,
+    /// The slots that have the folder of another site, and until when.
+    pub(super) swapped: SortedMap<usize, Time>,
     /// Witnesses that only the other witnesses reach, and until when.
     pub(super) unreached: Vec<(NodeId, Time)>,
     /// How often people did what.
@@ -70,11 +72,24 @@ impl Sim {
         if !self.human_errors.asks || !self.config.is_witness(node) {
             return true;
         }
-        let may = self.slots[self.index[&node]].node.lacks_memory() || !self.needs_memory_of(node);
+        let own = &self.slots[self.index[&node]].node;
+        // Robots may have joined the fleet before any witness has had a memory, so one of them must keep its identity.
+        let is_shared = |slot: &usize| {
+            let other = &self.slots[*slot];
+            other.up && other.node.id() != node && other.node.fleet_tag() == own.fleet_tag()
+        };
+        let has_nothing = own.lacks_memory() && (own.fleet_tag().is_none() || self.witnesses.iter().any(is_shared));
+        let may = has_nothing || !self.needs_memory_of(node);
         if may {
             self.human_errors.forgetful.insert(node);
         }
         may
+    }
+
+    /// Whether the witness in `slot` may get the folder of another site: fewer than half of them have one at a time.
+    pub(super) fn may_swap(&self, slot: usize) -> bool {
+        let swapped = &self.human_errors.swapped;
+        !swapped.contains_key(&slot) && (swapped.len() + 1) * 2 < self.config.witnesses.len()
     }
 
     /// Whether a majority of several witnesses would be without memory if `witness` were.
@@ -110,6 +125,10 @@ impl Sim {
     /// A process has done something: perhaps it has its memory back, or was told that it does not know all.
     pub(in crate::sim) fn see_memory(&mut self, slot: usize) {
         if !self.human_errors.asks {
+            return;
+        }
+        self.check_fleet_of(slot);
+        if self.human_errors.swapped.contains_key(&slot) {
             return;
         }
         for twin in self

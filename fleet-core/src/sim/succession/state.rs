@@ -22,7 +22,7 @@ const RESCUE: &str = "succession: rescue, a person restarts a witness that was l
 pub(in crate::sim) struct State {
     pub(super) editions: SortedMap<u32, Edition>,
     pub(super) storm: Option<Stirring>,
-    /// The promise W1 or C1, if one is broken, and how.
+    /// The promise W1, W2 or C1, if one is broken, and how.
     pub(in crate::sim) broken: Option<(&'static str, String)>,
     pub(in crate::sim) covered: Vec<&'static str>,
 }

@@ -115,10 +115,11 @@ pub(crate) enum Command {
         #[arg(long, conflicts_with = "robots")]
         all: bool,
     },
-    /// Begin a new fleet without servers, once
+    /// Begin a new fleet that waits for a person
     ///
-    /// With `succession.require_founding`, robots with empty data folders wait for this order. Most of the first witnesses
-    /// must run. The order is refused if a robot in reach has the data folder of a fleet.
+    /// Witnesses with empty data folders wait for this order if the settings have `succession.require_founding`, if one of
+    /// them does not run, or if robots remember a former fleet. Most of the witnesses must run. The order is refused if a
+    /// witness in reach has the data folder of a fleet.
     Found,
     /// Give new witnesses to a fleet without servers that has lost most of them for good
     ///

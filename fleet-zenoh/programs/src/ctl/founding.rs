@@ -1,6 +1,6 @@
 //! `found` and `recover`.
 
-use fleet_site::protocol::{Found, Recover};
+use fleet_site::protocol::{Found, HaltRecord, Recover};
 
 use super::asker::Asker;
 use super::{Failure, halts, show};
@@ -19,6 +19,10 @@ pub(super) fn found(asker: &Asker, json: bool) -> Result<(), Failure> {
             "the fleet is founded, with the witnesses {}",
             answer.witnesses.join(", ")
         );
+        if let Some(halt) = &answer.halt {
+            outln!("It keeps the robots that remember the former fleet, but has none of its tasks and halts.");
+            print_halt(halt);
+        }
     });
     Ok(())
 }
@@ -28,12 +32,13 @@ pub(super) fn recover(asker: &Asker, from: &str, json: bool) -> Result<(), Failu
         let witnesses = answer.witnesses.join(", ");
         outln!("the fleet is recovered from {from}, with the witnesses {witnesses}\n{LOSSES}");
         if let Some(halt) = &answer.halt {
-            outln!(
-                "all robots stand under {}; {}",
-                halt.name,
-                halts::how_to_end(&halt.name)
-            );
+            print_halt(halt);
         }
     });
     Ok(())
+}
+
+fn print_halt(halt: &HaltRecord) {
+    let how = halts::how_to_end(&halt.name);
+    outln!("all robots stand under {}; {how}", halt.name);
 }

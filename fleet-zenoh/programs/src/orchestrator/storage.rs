@@ -86,9 +86,9 @@ pub(super) fn open(
     node.set_rights(session::rights(settings, tls));
     if let Some(succession) = settings.succession_rules()?.filter(|_| settings.is_observer) {
         node.manage_witnesses(succession.never_this_robot());
-        if settings.succession.require_founding {
-            node.require_founding();
-        }
+    }
+    if settings.succession.require_founding {
+        node.require_founding();
     }
     node.set_map(map::hash(map));
     if settings.lacks_traffic_choice() {

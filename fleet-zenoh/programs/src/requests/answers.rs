@@ -194,7 +194,7 @@ fn contested(tasks: &[(TaskId, TaskOutcome)]) -> Option<String> {
 
 /// Why an order with these `pending` tasks is not confirmed.
 fn unconfirmed(pending: &[TaskId], turn: &Turn<'_>) -> String {
-    if let Some(why @ Outside::NotFounded) = turn.node.kept_out() {
+    if let Some(why @ (Outside::NotFounded | Outside::Unanswered(_) | Outside::Remembered(_) | Outside::MajorityLost(_))) = turn.node.kept_out() {
         return format!(
             "the order is not given, because {}",
             news::kept_out(&names::node(turn.node.id()), why)

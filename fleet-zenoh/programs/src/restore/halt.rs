@@ -13,7 +13,7 @@ use crate::node;
 const AUTHOR: &str = "restore";
 const REASON: &str = "the data is a copy: first take silent robots off the floor, and check the loads and tasks that fleetctl status lists";
 
-/// Adds a new halt to the `entries` of the journal of the orchestrator `id`.
+/// Adds a new halt to the `entries` of the journal of the orchestrator `id`, and the mark that the site goes on from them.
 pub(crate) fn add_halt(
     config: &Config,
     id: NodeId,
@@ -21,7 +21,7 @@ pub(crate) fn add_halt(
     entries: &mut Vec<Vec<u8>>,
 ) -> Result<(), String> {
     let node = Node::coordinator(config.clone(), id, boot);
-    let mut node = node::restored(node, entries.clone(), Time::ZERO)?;
+    let mut node = node::restored(node, entries.clone(), Time::ZERO)?.trusted();
     // The halt's time tells the copy's tasks from later ones, and the calendar of a spare machine may be behind.
     let submitted = node.records().map(|record| record.submitted);
     let now = submitted.fold(node::utc(), Ord::max);

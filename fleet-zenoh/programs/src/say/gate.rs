@@ -25,6 +25,9 @@ pub(super) fn about_gate(me: &str, event: &Event, node: &Node) -> Option<Line> {
             let text = format!("{me} takes part in the fleet, start {boot}{answered}");
             line(Level::INFO, "times that it joined", text)
         }
+        Event::KeptOut(outside @ Outside::Unanswered(_)) => {
+            line(Level::WARN, "times that it was kept out", kept_out(me, outside))
+        }
         Event::KeptOut(outside) => line(Level::ERROR, "times that it was kept out", kept_out(me, outside)),
         Event::Adopted { from, differences } => {
             let changes = changes(differences)?;

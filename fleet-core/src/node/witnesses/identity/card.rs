@@ -1,19 +1,30 @@
 //! What a node tells of itself to one that may belong to another fleet.
 
+use alloc::vec::Vec;
 use core::cmp::Ordering;
 
 use serde::{Deserialize, Serialize};
 
 use crate::edition::Edition;
-use crate::identity::Identity;
+use crate::identity::{Identity, Youth};
+use crate::ids::NodeId;
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 pub(crate) struct Card {
     pub(super) identity: Option<Identity>,
+    pub(super) youth: Youth,
     pub(super) edition: Edition,
+    /// Whether it takes any node for a witness that says so, because its settings name none.
+    pub(super) is_newcomer: bool,
+    pub(super) requires_founding: bool,
     pub(super) process: u64,
     pub(super) memory: Memory,
+    /// Whether that memory is a copy, which waits for a witness with a memory of its own.
+    pub(super) is_copy: bool,
     pub(super) majority: Majority,
+    /// Whether robots without an identity may take this one.
+    pub(super) admits: bool,
+    pub(super) left_behind: Vec<NodeId>,
     /// The tasks that it has as a witness and that have not ended, and the halts that it knows.
     pub(super) tasks: u32,
     pub(super) halts: u32,
@@ -55,9 +66,21 @@ pub(super) enum Kinship {
 }
 
 impl Card {
+    pub(super) fn has_own_memory(&self) -> bool {
+        self.memory == Memory::OfWitness && !self.is_copy
+    }
+
+    /// Whether this node's identity has replaced the provisional one of the `other`.
+    pub(super) fn has_renamed(&self, other: &Card) -> bool {
+        let its = other.identity.as_ref().map(Identity::tag);
+        its.is_some() && its == self.youth.former
+    }
+
     pub(super) fn kinship(&self, other: &Card) -> Kinship {
         match (&self.identity, &other.identity) {
             (None, None) => Kinship::Same,
+            _ if self.has_renamed(other) => Kinship::Ahead,
+            _ if other.has_renamed(self) => Kinship::Behind,
             (Some(own), Some(its)) if own.fleet == its.fleet => match own.generation().cmp(&its.generation())
             {
                 Ordering::Less => Kinship::Behind,
@@ -70,11 +93,11 @@ impl Card {
         }
     }
 
-    /// Whether a node without an identity may be of the fleet with this `identity` and `edition`. An earlier build has left no
-    /// identity in the journal, so only an edition that the fleet has never had shows that the node is of another fleet.
+    /// Whether a node without an identity may be of the fleet with this `identity` and `edition`. If both are older than
+    /// identities, only an edition that the fleet has never had shows that the node is of another fleet.
     fn may_belong_to(&self, identity: &Identity, edition: &Edition) -> bool {
         let fits = self.edition.number < edition.number || self.edition.quorum() == edition.quorum();
-        matches!(self.memory, Memory::Nothing | Memory::OfObserver) || (fits && !identity.is_founded)
+        matches!(self.memory, Memory::Nothing | Memory::OfObserver) || (fits && identity.may_have_past())
     }
 
     /// Whether the node of the `other` card has a memory that this node's fleet must not take.
@@ -87,17 +110,11 @@ impl Card {
         }
     }
 
-    /// Whether this node must stay out of the way of the `other` one's fleet.
-    pub(super) fn yields_to(&self, other: &Card) -> bool {
-        let is_outranked = match (&self.identity, &other.identity) {
+    /// Whether the fleet of the `other` card goes on if both have a majority, and cannot both work.
+    pub(super) fn is_outranked_by(&self, other: &Card) -> bool {
+        match (&self.identity, &other.identity) {
             (Some(own), Some(its)) => its.outranks(own),
             (_, its) => its.as_ref().is_some_and(|its| its.is_founded),
-        };
-        self.kinship(other) == Kinship::Foreign
-            && match other.majority {
-                Majority::Absent => false,
-                Majority::Present => is_outranked,
-                Majority::Working => is_outranked || self.majority == Majority::Absent,
-            }
+        }
     }
 }

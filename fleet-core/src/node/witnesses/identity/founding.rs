@@ -51,8 +51,8 @@ impl IdentityHandler<'_> {
             [Command::Recover(source)] => Some(source),
             _ => return None,
         };
-        if self.rotation.rules().is_none() {
-            let why = "this is only for a fleet whose witnesses are robots, and that replaces them";
+        if self.rotation.rules().is_none() && (source.is_some() || !self.config.is_witness(self.me.id)) {
+            let why = "this is only for a fleet whose witnesses are robots, and that replaces them. Servers go on from a data folder that a person trusts";
             return Some(stopped(Stage::Done, why.into()));
         }
         let patience = self.config.suspicion * PATIENCE;
@@ -67,6 +67,7 @@ impl IdentityHandler<'_> {
             asked: now,
             repeat: Repeat::at(now),
             decree: None,
+            had: self.lineage.tag(),
             founders: None,
             is_done: false,
         });
@@ -96,6 +97,9 @@ impl IdentityHandler<'_> {
         if is_due {
             self.ask_for_cards(now);
         }
+        if self.rotation.rules().is_none() && self.leaves_founding_to_another(attempt, now) {
+            return Advance::Progress(Box::new(Stage::Waiting.into()));
+        }
         if now.since(attempt.since) < self.config.suspicion {
             return Advance::Progress(Box::new(Stage::Waiting.into()));
         }
@@ -110,6 +114,21 @@ impl IdentityHandler<'_> {
         }
     }
 
+    /// A person's order may reach all servers, and only the one with the lowest id carries it out. The others wait for its
+    /// decree, and then answer as if it had been theirs.
+    fn leaves_founding_to_another(&self, attempt: &mut Attempt, now: Time) -> bool {
+        let lineage = &*self.lineage;
+        if attempt.had != lineage.tag()
+            && let Some(identity) = lineage.identity.clone().filter(Identity::is_ordered)
+        {
+            attempt.decree = Some((identity, self.config.witness_set()));
+            return true;
+        }
+        let mut lower = self.config.witnesses.iter().filter(|node| **node < self.me.id);
+        lower.any(|node| lineage.recent_card(*node, now, self.config).is_some())
+            && now.since(attempt.since) < self.config.suspicion * 2
+    }
+
     fn plan_identity(
         &self,
         source: Option<NodeId>,
@@ -117,13 +136,18 @@ impl IdentityHandler<'_> {
         now: Time,
     ) -> Result<(Identity, Edition), Obstacle> {
         let (lineage, own) = (&*self.lineage, self.card(now));
-        let is_fresh = |node: NodeId| now.since(lineage.peers[&node].heard) <= self.config.suspicion;
+        let is_fresh = |node: NodeId| lineage.recent_card(node, now, self.config).is_some();
         let others = lineage
             .cards()
             .filter(|(node, _)| is_fresh(*node) && self.believes(*node));
         let all = others.chain([(self.me.id, &own)]);
         let cards = Cards::from_iter(all.filter(|(_, card)| card.memory != Memory::OfObserver));
         let new = Identity::new(self.draw_number(now), self.calendar.at(now).utc);
+        if self.rotation.rules().is_none() {
+            let mut cards = cards;
+            cards.extend(self.robots_with_past().filter(|(node, _)| is_fresh(*node)));
+            return plan::found_with_servers(cards, &own.edition, new);
+        }
         let Some(source) = source else {
             // An observer may still have the witnesses of a former fleet, so the robots say who the first ones are.
             let first = cards.values().next().map_or(&own.edition, |card| &card.edition);

@@ -7,17 +7,17 @@ use crate::config::Config;
 use crate::context::Calendar;
 use crate::coordinator::Coordinator;
 use crate::edition::Edition;
-use crate::identity::Identity;
+use crate::identity::{Forming, Identity};
 use crate::ids::{NodeId, scramble};
 use crate::ledger::TaskRecord;
 use crate::node::admission::process::Process;
 use crate::node::halts::Halts;
 use crate::node::robot::RobotRole;
+use crate::node::witnesses::absence::Attendance;
 use crate::node::witnesses::hearing::Hearing;
 use crate::node::witnesses::succession::Rotation;
 use crate::output::Outbox;
 use crate::sorted::SortedSet;
-use crate::store::Store;
 use crate::time::Time;
 use crate::transport::Destination;
 
@@ -40,8 +40,8 @@ pub(crate) struct IdentityHandler<'a> {
     pub(crate) calendar: Calendar,
     pub(crate) rotation: &'a Rotation,
     pub(crate) hearing: &'a Hearing,
+    pub(crate) attendance: &'a Attendance,
     pub(crate) halts: &'a Halts,
-    pub(crate) store: &'a Store,
     pub(crate) robot: Option<&'a RobotRole>,
     pub(crate) coordinator: Option<&'a Coordinator>,
 }
@@ -69,20 +69,38 @@ impl IdentityHandler<'_> {
         let open = self.records().filter(|record| !record.state.phase.is_terminal());
         let mut card = Card {
             identity: lineage.identity.clone(),
+            youth: lineage.youth,
             edition: rotation
                 .edition()
                 .cloned()
                 .unwrap_or_else(|| self.config.witness_set()),
+            is_newcomer: self.me.gate.is_newcomer(),
+            requires_founding: lineage.requires_founding,
             process: self.me.number(),
             memory,
+            is_copy: self.me.gate.is_copy() && self.config.quorum().all().len() > 1,
             majority: Majority::Absent,
+            admits: false,
+            left_behind: self.attendance.left_behind().collect(),
             tasks: open.count() as u32,
             halts: self.halts.list(self.coordinator).len() as u32,
             setup: self.me.gate.setup(self.config),
             offers_seat: self.robot.is_some() && rotation.is_willing(),
         };
         card.majority = self.majority(&card, now);
+        // A witness that is still learning needs the robots, which may know tasks that it has lost.
+        let is_forming = card.youth.forming != Forming::Over && self.me.takes_part();
+        card.admits = (card.has_own_memory() && card.majority == Majority::Working)
+            || (is_forming && self.is_majority(&card, |_| true));
         card
+    }
+
+    /// Whether most witnesses have shown a card with the identity of this node's `own`, of which `is_such` holds.
+    fn is_majority(&self, own: &Card, is_such: impl Fn(&Card) -> bool) -> bool {
+        let cards = self.lineage.cards().chain([(self.me.id, own)]);
+        let such = cards.filter(|(_, card)| card.identity == own.identity && is_such(card));
+        let quorum = self.config.quorum();
+        quorum.is_majority(|witness| such.clone().any(|(node, _)| node == witness))
     }
 
     fn majority(&self, own: &Card, now: Time) -> Majority {
@@ -94,14 +112,7 @@ impl IdentityHandler<'_> {
         if works && self.me.takes_part() {
             return Majority::Working;
         }
-        let cards = self.lineage.cards().chain([(self.me.id, own)]);
-        let present =
-            cards.filter(|(_, card)| card.memory == Memory::OfWitness && card.identity == own.identity);
-        match self
-            .config
-            .quorum()
-            .is_majority(|witness| present.clone().any(|(node, _)| node == witness))
-        {
+        match self.is_majority(own, Card::has_own_memory) {
             true => Majority::Present,
             false => Majority::Absent,
         }
@@ -118,12 +129,22 @@ impl IdentityHandler<'_> {
 
     pub(crate) fn ask_for_cards(&mut self, now: Time) {
         self.send_card(Destination::Near, true, now);
-        // Where frames are forwarded, the witnesses need not be neighbours.
+        self.ask_witnesses(now);
+    }
+
+    /// Asks the witnesses that have not just sent their cards. Where frames are forwarded, they need not be neighbours.
+    pub(super) fn ask_witnesses(&mut self, now: Time) {
         let lineage = &*self.lineage;
         let named = lineage.cards().flat_map(|(_, card)| &card.edition.witnesses);
-        let is_unheard = |node: &NodeId| *node != self.me.id && !lineage.peers.contains_key(node);
-        let witnesses = self.config.witnesses.iter().chain(named).copied();
-        for witness in SortedSet::from_iter(witnesses.filter(is_unheard)) {
+        let is_current = |node: &NodeId| {
+            let shown = lineage.peers.get(node).and_then(|peer| peer.card.as_ref());
+            shown.is_some_and(|(at, card)| {
+                now.since(*at) < self.config.heartbeat && card.identity == lineage.identity
+            })
+        };
+        let quorum = self.config.quorum();
+        let witnesses = quorum.all().iter().chain(named).copied();
+        for witness in SortedSet::from_iter(witnesses.filter(|node| *node != self.me.id && !is_current(node))) {
             self.send_card(Destination::Node(witness), true, now);
         }
     }

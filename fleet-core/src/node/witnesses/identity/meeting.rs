@@ -3,7 +3,7 @@
 use super::card::{Card, Kinship, Majority, Memory};
 use super::{IdentityHandler, Transition};
 use crate::edition::Edition;
-use crate::identity::{Identity, Tag};
+use crate::identity::{Forming, Identity, Tag, Youth};
 use crate::ids::NodeId;
 use crate::node::robot::RobotRole;
 use crate::output::{Event, Outside, Stranger};
@@ -22,11 +22,7 @@ fn stranger(node: NodeId, card: &Card) -> Stranger {
 impl IdentityHandler<'_> {
     /// Whether a frame with this `tag` is from this node's fleet. If it is not, the two nodes exchange their cards.
     pub(crate) fn is_of_own_fleet(&mut self, now: Time, from: NodeId, tag: Option<Tag>) -> bool {
-        let lineage = &*self.lineage;
-        let is_own = match tag {
-            Some(_) => tag == lineage.tag(),
-            None => !lineage.is_ordered() && lineage.peers.get(&from).is_none_or(|it| it.stranger.is_none()),
-        };
+        let is_own = tag == self.lineage.tag();
         if !is_own
             && let Some(peer) = self.lineage.hear(from, now, self.config)
             && peer.question.is_due(now, self.config.heartbeat)
@@ -36,70 +32,131 @@ impl IdentityHandler<'_> {
         (is_own || planted::is(Bug::NoFleetCheck)) && !self.me.gate.is_barred()
     }
 
-    /// Whether this node may go over to another fleet. That holds for an observer, and for a fleet that has only just begun by itself.
+    /// Whether this node may go over to another fleet. That holds for an observer, and for a witness of a fleet that has only
+    /// just begun by itself.
     fn has_nothing_to_lose(&self, own: &Card) -> bool {
-        let lineage = &*self.lineage;
         let is_empty =
             self.records().next().is_none() && own.halts == 0 && self.robot.is_none_or(RobotRole::is_clear);
-        self.me.is_observer || (is_empty && !lineage.has_found_past && !lineage.is_ordered())
+        let is_young = own.youth.is_provisional || own.youth.forming == Forming::FromNothing;
+        self.me.is_observer || (is_empty && is_young)
+    }
+
+    /// Whether the witnesses with the `other` card will take the identity of this robot when they see its card.
+    fn awaits_renaming(&self, other: &Card) -> bool {
+        other.youth.is_provisional && self.coordinator.is_none()
+    }
+
+    /// Whether this node, with its `own` card, must stay out of the way of the fleet of the `other` card.
+    fn yields_to(&self, own: &Card, (from, other): (NodeId, &Card)) -> bool {
+        // Robots that meet share a floor, on which only one fleet can work. Servers that meet may only share a network.
+        let is_among_robots = self.rotation.is_in_use(self.config.is_witness(self.me.id));
+        let is_concerned = is_among_robots || own.is_newcomer || self.config.is_witness(from);
+        if own.kinship(other) != Kinship::Foreign || !is_concerned || self.awaits_renaming(other) {
+            return false;
+        }
+        let is_outranked = is_among_robots && own.is_outranked_by(other);
+        match other.majority {
+            Majority::Absent => false,
+            Majority::Present => is_outranked,
+            Majority::Working => is_outranked || own.majority == Majority::Absent,
+        }
+    }
+
+    /// Whether this empty witness takes the identity of the `other` card, because two were drawn for one new fleet.
+    fn gives_up_draw(&self, own: &Card, (from, other): (NodeId, &Card)) -> bool {
+        let is_rival = other.youth.forming != Forming::Over && self.config.is_witness(from) && from != self.me.id;
+        let is_better = other.has_own_memory() || own.is_outranked_by(other);
+        own.youth.forming == Forming::FromNothing && own.memory == Memory::OfMember && is_rival && is_better
     }
 
     /// Why the node must not take part, if its identity is the cause.
     fn reason_for_bar(&self, now: Time) -> Option<Outside> {
-        let (lineage, own) = (&*self.lineage, self.card(now));
-        if lineage.is_superseded {
+        let own = self.card(now);
+        if self.lineage.is_superseded {
             return Some(Outside::Superseded(stranger(self.me.id, &own)));
         }
-        if lineage.requires_founding && lineage.identity.is_none() {
-            let is_empty = matches!(own.memory, Memory::Nothing | Memory::OfObserver);
-            if is_empty && self.rotation.edition().is_none() {
-                return Some(Outside::NotFounded);
-            }
+        if self.awaits_fleet() {
+            return Some(self.reason_to_wait(&own, now));
         }
-        let mut cards = lineage.cards();
+        let mut cards = self.lineage.cards();
         cards
             .any(|(node, card)| {
-                self.believes(node) && card.memory != Memory::OfObserver && own.yields_to(card)
+                self.believes(node) && card.memory != Memory::OfObserver && self.yields_to(&own, (node, card))
             })
             .then(|| Outside::OtherFleet(stranger(self.me.id, &own)))
     }
 
     /// Decides what the card of another node means for this one.
     pub(crate) fn judge_card(&mut self, from: NodeId, other: &Card, now: Time) -> Option<Transition> {
+        self.lineage.keep_card(from, other, now, self.config);
         if other.memory == Memory::OfObserver || !self.believes(from) {
             return None;
         }
-        let (identity, edition, own) = (other.identity.clone()?, other.edition.clone(), self.card(now));
+        let (identity, own) = (other.identity.clone()?, self.card(now));
+        // Where only people change the witnesses, the settings name them, and the gate compares those.
+        let edition = match self.rotation.rules() {
+            Some(_) => other.edition.clone(),
+            None => self.config.witness_set(),
+        };
+        let is_beaten = || self.yields_to(&own, (from, other)) || self.gives_up_draw(&own, (from, other));
         match own.kinship(other) {
-            Kinship::Behind if self.may_follow(&own, other, &identity) => {
+            Kinship::Behind if other.has_renamed(&own) => {
+                self.inherit_youth(other);
+                self.lineage.keep(identity, self.out);
+                None
+            }
+            Kinship::Behind if self.may_follow(&own, (from, other), &identity) => {
+                self.inherit_youth(other);
                 self.follow_identity(&own, identity, edition)
             }
-            Kinship::Foreign if own.yields_to(other) && self.has_nothing_to_lose(&own) => {
+            Kinship::Foreign if is_beaten() && self.has_nothing_to_lose(&own) => {
+                self.inherit_youth(other);
                 Some(Transition::Begin(identity, edition))
             }
-            Kinship::Same if self.rotation.rules().is_some() && own.memory != Memory::Superseded => {
-                Some(Transition::Edition(edition))
+            Kinship::Same if own.memory != Memory::Superseded => {
+                let is_trusted = other.has_own_memory() && other.youth.forming == Forming::FromMemory;
+                if is_trusted && self.me.lacks_memory(self.coordinator) {
+                    self.inherit_youth(other);
+                }
+                self.rotation.rules().map(|_| Transition::Edition(edition))
             }
             _ => None,
         }
     }
 
-    /// Keeps the card of another node, and tells people if that node is a stranger.
-    pub(crate) fn note_card(&mut self, from: NodeId, other: Card, now: Time) {
+    fn inherit_youth(&mut self, other: &Card) {
+        let youth = match other.edition.names(self.me.id) && !self.me.is_observer {
+            true => other.youth,
+            false => Youth::default(),
+        };
+        self.lineage.set_youth(youth, self.out);
+    }
+
+    /// Notes whether the sender of the `other` card is a stranger, and tells people if it is.
+    pub(crate) fn note_stranger(&mut self, from: NodeId, other: &Card, now: Time) {
         let own = self.card(now);
         // People must not be told to empty the folders of the fleet that goes on.
-        let prevails = own.majority > Majority::Absent && !own.yields_to(&other) && !self.me.gate.is_barred();
-        let found = own.is_stranger(&other).then(|| stranger(from, &other));
-        let Some(peer) = self.lineage.hear(from, now, self.config) else {
+        let prevails = own.majority > Majority::Absent
+            && !self.yields_to(&own, (from, other))
+            && !self.me.gate.is_barred();
+        let may_pass = self.awaits_renaming(other) || (own.youth.is_provisional && other.memory == Memory::OfMember);
+        let found = (own.is_stranger(other) && !may_pass).then(|| stranger(from, other));
+        let Some(peer) = self.lineage.peers.get_mut(&from) else {
             return;
         };
-        peer.card = Some(other.into());
+        // Another process of the same name may be of this fleet, and must not make people hear of the stranger again.
+        if found.is_none() && peer.reported.is_some_and(|(process, at)| {
+            process != other.process && now.since(at) < self.config.suspicion
+        }) {
+            peer.stranger = None;
+            return;
+        }
         peer.stranger = found;
-        peer.is_reported &= found.is_some();
-        if let Some(stranger) = found
-            && prevails
-            && !core::mem::replace(&mut peer.is_reported, true)
-        {
+        let Some(stranger) = found.filter(|_| prevails || peer.reported.is_some()) else {
+            peer.reported = None;
+            return;
+        };
+        if peer.reported.replace((other.process, now)).is_none() {
             self.out.event(Event::Stranger(stranger));
         }
     }
@@ -124,12 +181,15 @@ impl IdentityHandler<'_> {
         Some(outside)
     }
 
-    /// Ends a look at the peers. A node that is barred asks for their cards.
+    /// Ends a look at the peers, and asks for the cards that this node needs.
     pub(crate) fn end_look(&mut self, now: Time) {
-        if self.me.gate.is_barred() {
+        let (is_barred, needs_roll_call) = (self.me.gate.is_barred(), self.needs_roll_call());
+        if is_barred {
             self.ask_for_cards(now);
+        } else if needs_roll_call {
+            self.ask_witnesses(now);
         }
-        if self.me.gate.is_barred() || !self.lineage.peers.is_empty() {
+        if is_barred || needs_roll_call || !self.lineage.peers.is_empty() {
             self.lineage.next = Some(Repeat::at(now + self.config.heartbeat));
         }
     }

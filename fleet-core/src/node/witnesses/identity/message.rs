@@ -8,11 +8,7 @@ use serde::{Deserialize, Serialize};
 use super::card::Card;
 use crate::edition::Edition;
 use crate::identity::{Identity, Tag};
-use crate::message::{Between, Message};
-use crate::node::admission::short_introduction;
-use crate::node::witnesses::succession;
 use crate::output::Outbox;
-use crate::store::{self, StoreMessage};
 use crate::transport::{Class, Destination};
 use crate::wire;
 
@@ -22,7 +18,7 @@ pub(crate) const KIND: u8 = wire::TAGGED;
 /// New variants come last, because the number of a variant is part of the wire format.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub(crate) enum IdentityMessage {
-    /// The sender has this identity. A whole frame may follow the message: see [`wire::untagged`].
+    /// The sender has this identity. A whole frame follows the message: see [`wire::untagged`].
     Tag(Tag),
     /// The sender's card, and whether it asks for the receiver's.
     Card(Box<Card>, bool),
@@ -40,21 +36,6 @@ impl IdentityMessage {
 pub(crate) fn tagged(tag: Tag, frame: &[u8]) -> Arc<[u8]> {
     let head = wire::encode_extension(KIND, &IdentityMessage::Tag(tag));
     [&head, frame].concat().into()
-}
-
-/// Whether `frame` is one that idle witnesses repeat to each other. Those hold no record, and a tag would add a tenth to their bytes.
-pub(super) fn is_sign_of_life(frame: &[u8]) -> bool {
-    match wire::extension(frame) {
-        Some(store::KIND) => matches!(
-            wire::decode_extension(frame, usize::MAX),
-            Ok(StoreMessage::Summary { .. })
-        ),
-        Some(kind) => kind == short_introduction::KIND || kind == succession::KIND,
-        None => matches!(
-            wire::decode(frame, usize::MAX),
-            Ok(Message::Heartbeat(_) | Message::Heard(_) | Message::Witness(_, Between::Digest(_)))
-        ),
-    }
 }
 
 #[cfg(test)]

@@ -42,6 +42,15 @@ pub(super) fn found(
             "{node} has the data folder of a fleet. To go on with that fleet, start its witnesses or recover it. To found a new one, first switch {node} off or move its folder aside"
         )));
     }
+    seat_founders(cards, first, chosen, new)
+}
+
+fn seat_founders(
+    cards: &Cards<'_>,
+    first: &Edition,
+    chosen: Option<Edition>,
+    new: Identity,
+) -> Result<(Identity, Edition), Obstacle> {
     let is_there = |node: NodeId| cards.get(&node).is_some_and(|card| card.edition == *first);
     let edition = match first.witnesses == Edition::VACANT {
         true => chosen.map_or_else(|| fill_seats(cards, first), Ok)?,
@@ -59,6 +68,38 @@ pub(super) fn found(
         newcomers: founders.map(|node| (*node, cards[node].process)).collect(),
         edition: edition.number,
         ..new
+    };
+    Ok((identity, edition))
+}
+
+/// Plans a fleet with the servers `first`. If they have all lost their memory and robots remember the fleet, the new identity
+/// follows that one, so that the site keeps its robots.
+pub(super) fn found_with_servers(
+    mut cards: Cards<'_>,
+    first: &Edition,
+    new: Identity,
+) -> Result<(Identity, Edition), Obstacle> {
+    let members = cards.values().filter(|card| card.memory == Memory::OfMember);
+    let remembered = Vec::from_iter(members.filter_map(|card| card.identity.as_ref()));
+    let votes = |it: &Identity| remembered.iter().filter(|other| other.fleet == it.fleet).count();
+    let former = remembered.iter().max_by_key(|it| (votes(it), it.generation()));
+    let Some(former) = former.map(|former| (*former).clone()) else {
+        return found(&cards, first, None, new);
+    };
+    if let Some((node, _)) = cards.iter().find(|(_, card)| card.memory == Memory::OfWitness || card.admits) {
+        return Err(Obstacle::ForGood(format!(
+            "the fleet exists already, and {node} is part of it"
+        )));
+    }
+    cards.retain(|node, _| first.names(*node));
+    let (founded, edition) = seat_founders(&cards, first, None, new)?;
+    let identity = Identity {
+        recoveries: former.recoveries.saturating_add(1),
+        draw: founded.draw,
+        keepers: Vec::new(),
+        newcomers: founded.newcomers,
+        edition: founded.edition,
+        ..former
     };
     Ok((identity, edition))
 }

@@ -3,13 +3,11 @@
 use alloc::boxed::Box;
 use alloc::vec::Vec;
 
-use super::card::Card;
-use super::message::is_sign_of_life;
+use super::card::{Card, Majority};
 use crate::config::Config;
 use crate::coordinator::Coordinator;
 use crate::edition::Edition;
-use crate::features::Features;
-use crate::identity::{Identity, Tag};
+use crate::identity::{Forming, Identity, Tag, Youth};
 use crate::ids::NodeId;
 use crate::ledger::Entry;
 use crate::node::admission::process::Process;
@@ -17,7 +15,6 @@ use crate::node::part::Part;
 use crate::output::{Outbox, Stranger};
 use crate::sorted::SortedMap;
 use crate::time::{Repeat, Time};
-use crate::transport::{Destination, Outgoing};
 
 /// A card counts for this many times [`Config::suspicion`].
 const LIFE_OF_CARD: u32 = 3;
@@ -25,12 +22,13 @@ const LIFE_OF_CARD: u32 = 3;
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(crate) struct Lineage {
     pub(super) identity: Option<Identity>,
+    pub(super) youth: Youth,
     /// Whether only a person may begin the fleet.
     pub(super) requires_founding: bool,
     /// Whether a person has recovered the fleet without this witness.
     pub(super) is_superseded: bool,
-    /// Whether this process has found anything of a fleet in its journal.
-    pub(super) has_found_past: bool,
+    /// Since when this witness listens for robots that remember a fleet.
+    pub(super) listens_since: Option<Time>,
     /// The nodes that have shown another tag or a card lately.
     pub(super) peers: SortedMap<NodeId, Peer>,
     pub(super) attempt: Option<Attempt>,
@@ -43,10 +41,11 @@ pub(super) struct Peer {
     pub(super) heard: Time,
     /// When it may next be asked for its card.
     pub(super) question: Repeat,
-    pub(super) card: Option<Box<Card>>,
+    /// Its card, and when that came.
+    pub(super) card: Option<(Time, Box<Card>)>,
     pub(super) stranger: Option<Stranger>,
-    /// Whether people were told that it is a stranger.
-    pub(super) is_reported: bool,
+    /// The process of which people were told that it is a stranger, and when that was last heard.
+    pub(super) reported: Option<(u64, Time)>,
 }
 
 /// An order to found or to recover the fleet, which this node carries out.
@@ -57,6 +56,8 @@ pub(super) struct Attempt {
     pub(super) since: Time,
     pub(super) asked: Time,
     pub(super) repeat: Repeat,
+    /// The tag that the node had when the order came.
+    pub(super) had: Option<Tag>,
     /// `None` while the node collects cards.
     pub(super) decree: Option<(Identity, Edition)>,
     /// The witnesses of its first decree. They may have taken it unheard, so a later decree must not name others.
@@ -69,22 +70,35 @@ impl Lineage {
         self.identity.as_ref().map(Identity::tag)
     }
 
-    /// Whether the fleet tags all of its frames.
+    /// Whether a person has founded or recovered the fleet.
     pub(crate) fn is_ordered(&self) -> bool {
         self.identity.as_ref().is_some_and(Identity::is_ordered)
     }
 
-    /// Whether `node` has lately shown that it has another identity than this node, or none.
-    pub(crate) fn differs_from(&self, node: NodeId) -> bool {
-        self.peers.get(&node).is_some_and(|peer| {
-            let card = peer.card.as_ref();
-            card.is_none_or(|card| card.identity != self.identity)
-        })
-    }
-
     pub(super) fn cards(&self) -> impl Iterator<Item = (NodeId, &Card)> + Clone {
         let peers = self.peers.iter();
-        peers.filter_map(|(node, peer)| Some((*node, peer.card.as_deref()?)))
+        peers.filter_map(|(node, peer)| Some((*node, &*peer.card.as_ref()?.1)))
+    }
+
+    /// The card of `node`, if it has sent one within [`Config::suspicion`].
+    pub(super) fn recent_card(&self, node: NodeId, now: Time, config: &Config) -> Option<&Card> {
+        let (at, card) = self.peers.get(&node)?.card.as_ref()?;
+        (now.since(*at) <= config.suspicion).then_some(card)
+    }
+
+    /// Keeps the card of `node`. Where two fleets have a node of one name, the card of this fleet counts, and then the one
+    /// with a majority. Otherwise this node would enter and leave with each card.
+    pub(super) fn keep_card(&mut self, node: NodeId, card: &Card, now: Time, config: &Config) {
+        let rank = |card: &Card| {
+            let is_own = card.identity == self.identity && card.majority > Majority::Absent;
+            (is_own, card.majority)
+        };
+        let is_beaten = self.recent_card(node, now, config).is_some_and(|kept| {
+            kept.process != card.process && kept.identity != card.identity && rank(kept) > rank(card)
+        });
+        if let Some(peer) = self.hear(node, now, config).filter(|_| !is_beaten) {
+            peer.card = Some((now, card.clone().into()));
+        }
     }
 
     /// Notes that `node` is heard. `None` if there is no room for it.
@@ -98,17 +112,10 @@ impl Lineage {
             question: Repeat::at(now),
             card: None,
             stranger: None,
-            is_reported: false,
+            reported: None,
         });
         peer.heard = now;
         Some(peer)
-    }
-
-    /// Looks at all `entries` of the journal, before those of former seats are dropped.
-    pub(crate) fn note_past(&mut self, entries: &[Entry]) {
-        self.has_found_past = entries
-            .iter()
-            .any(|entry| !matches!(entry, Entry::Lost | Entry::Superseded));
     }
 
     pub(crate) const fn identity(&self) -> Option<&Identity> {
@@ -120,12 +127,43 @@ impl Lineage {
         self.identity = Some(identity);
     }
 
+    pub(super) fn set_youth(&mut self, youth: Youth, out: &mut Outbox) {
+        if core::mem::replace(&mut self.youth, youth) != youth {
+            out.store(Entry::Youth(youth));
+        }
+    }
+
+    /// A person wants the fleet to go on from this witness's memory, whatever the others have lost.
+    pub(crate) fn trust(&mut self, out: &mut Outbox) {
+        let youth = Youth {
+            forming: Forming::FromMemory,
+            is_provisional: true,
+            ..self.youth
+        };
+        self.set_youth(youth, out);
+        self.look_soon();
+    }
+
+    /// A robot has joined under this identity, so no other can replace it.
+    pub(crate) fn confirm(&mut self, out: &mut Outbox) {
+        let youth = Youth {
+            is_provisional: false,
+            ..self.youth
+        };
+        self.set_youth(youth, out);
+    }
+
+    pub(crate) const fn look_soon(&mut self) {
+        self.next = Some(Repeat::at(Time::ZERO));
+    }
+
     pub(crate) const fn is_superseded(&self) -> bool {
         self.is_superseded
     }
 
     pub(crate) const fn require_founding(&mut self) {
-        (self.requires_founding, self.next) = (true, Some(Repeat::at(Time::ZERO)));
+        self.requires_founding = true;
+        self.look_soon();
     }
 
     pub(crate) fn strangers(&self) -> impl Iterator<Item = Stranger> + '_ {
@@ -134,10 +172,14 @@ impl Lineage {
 
     /// Tells the ledger what it may assume. This runs after each input, since the coordinator may be a new one.
     pub(crate) fn brief(&self, coordinator: &mut Coordinator, me: &Process, config: &Config) {
-        if !self.requires_founding && !self.is_ordered() {
+        if !self.requires_founding && !me.gate.asks() && !self.is_ordered() {
             return;
         }
-        coordinator.require_memory();
+        let is_alone = config.witnesses.len() == 1 && config.successors.is_empty();
+        coordinator.set_forming(match is_alone {
+            true => Forming::FromNothing,
+            false => self.youth.forming,
+        });
         if let Some(identity) = &self.identity
             && identity.recoveries > 0
             && identity.edition == config.edition
@@ -156,18 +198,6 @@ impl Lineage {
         }
         is_due
     }
-
-    /// The tag for an `outgoing` frame, if it needs one.
-    pub(crate) fn tag_for(&self, outgoing: &Outgoing, me: &Process, config: &Config) -> Option<Tag> {
-        let (tag, to) = (self.tag()?, outgoing.to);
-        let is_between_witnesses = matches!(to, Destination::Node(node) if config.is_witness(node))
-            && config.is_witness(me.id)
-            && me.gate.asks()
-            && !me.register().one_lacks(to, Features::IDENTITY);
-        // During a change, a sign of life also says that the sender has caught up.
-        let counts = || !config.successors.is_empty() || !is_sign_of_life(&outgoing.frame);
-        (self.is_ordered() || (is_between_witnesses && counts())).then_some(tag)
-    }
 }
 
 impl Part for Lineage {
@@ -176,9 +206,11 @@ impl Part for Lineage {
     }
 
     fn recover(&mut self, entries: &mut Vec<Entry>) {
-        for entry in entries.extract_if(.., |entry| matches!(entry, Entry::Fleet(_) | Entry::Superseded)) {
+        let is_own = |entry: &mut Entry| matches!(entry, Entry::Fleet(_) | Entry::Youth(_) | Entry::Superseded);
+        for entry in entries.extract_if(.., is_own) {
             match entry {
                 Entry::Fleet(identity) => self.identity = Some(*identity),
+                Entry::Youth(youth) => self.youth = youth,
                 _ => (self.is_superseded, self.next) = (true, Some(Repeat::at(Time::ZERO))),
             }
         }
@@ -186,6 +218,7 @@ impl Part for Lineage {
 
     fn memory(&self, entries: &mut Vec<Entry>) {
         entries.extend(self.identity.clone().map(|it| Entry::Fleet(it.into())));
+        entries.extend((self.youth != Youth::default()).then_some(Entry::Youth(self.youth)));
         entries.extend(self.is_superseded.then_some(Entry::Superseded));
     }
 }

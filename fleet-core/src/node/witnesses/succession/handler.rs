@@ -3,7 +3,7 @@
 use alloc::vec::Vec;
 
 use super::Rotation;
-use super::message::{KIND, State, SuccessionMessage, Wish, from_document};
+use super::message::{State, SuccessionMessage, Wish, from_document};
 use super::rotation::{Majority, SELDOM, View};
 use crate::config::Config;
 use crate::coordinator::Coordinator;
@@ -12,12 +12,10 @@ use crate::features::Features;
 use crate::ids::NodeId;
 use crate::node::admission::process::Process;
 use crate::node::witnesses::hearing::Hearing;
-use crate::node::witnesses::identity::{self, Lineage};
 use crate::output::{Event, Outbox};
 use crate::store::{Store, WITNESSES};
 use crate::time::{Repeat, Time};
-use crate::transport::{Class, Destination};
-use crate::wire;
+use crate::transport::Destination;
 
 /// Takes part in the succession. It decides on editions, and leaves it to its caller to go by them.
 pub(crate) struct SuccessionHandler<'a> {
@@ -25,7 +23,8 @@ pub(crate) struct SuccessionHandler<'a> {
     pub(crate) out: &'a mut Outbox,
     pub(crate) me: &'a Process,
     pub(crate) config: &'a Config,
-    pub(crate) lineage: &'a Lineage,
+    /// Whether a person has founded or recovered the fleet.
+    pub(crate) is_ordered: bool,
     pub(crate) hearing: &'a Hearing,
     pub(crate) store: &'a Store,
     pub(crate) coordinator: Option<&'a Coordinator>,
@@ -33,11 +32,11 @@ pub(crate) struct SuccessionHandler<'a> {
 }
 
 impl SuccessionHandler<'_> {
-    /// Handles a message, which `is_tagged` with the identity of this node's fleet or not. Returns an edition to go by.
+    /// Handles a message, and returns an edition to go by.
     pub(crate) fn receive(
         &mut self,
         now: Time,
-        (from, is_tagged): (NodeId, bool),
+        from: NodeId,
         message: SuccessionMessage,
     ) -> Option<Edition> {
         let is_believed = self.rotation.rules()?.allows(from) || self.config.is_witness(from);
@@ -50,40 +49,9 @@ impl SuccessionHandler<'_> {
                 self.compare_editions(from, state.edition);
             }
             SuccessionMessage::Ask(edition) => self.compare_editions(from, edition),
-            SuccessionMessage::Edition(edition) => {
-                if is_believed && (is_tagged || self.takes_plain_edition(from)) {
-                    return Some(edition);
-                }
-            }
+            SuccessionMessage::Edition(edition) => return is_believed.then_some(edition),
         }
         None
-    }
-
-    /// Whether an edition without a tag counts. Once the fleet has an identity, only its witnesses of an earlier build send those.
-    fn takes_plain_edition(&self, from: NodeId) -> bool {
-        let lineage = self.lineage;
-        let is_earlier = !self.me.gate.asks() || self.me.knows_lack(from, Features::IDENTITY);
-        !lineage.differs_from(from)
-            && (lineage.tag().is_none() || (is_earlier && self.config.is_witness(from)))
-    }
-
-    /// Sends a message about editions. A fleet that does not tag all frames sends its tag first, with the edition if there is one.
-    fn send_about_editions(&mut self, to: Destination, message: &SuccessionMessage) {
-        let lineage = self.lineage;
-        let is_earlier =
-            matches!(to, Destination::Node(node) if self.me.knows_lack(node, Features::IDENTITY));
-        if !lineage.is_ordered()
-            && !is_earlier
-            && let Some(tag) = lineage.tag()
-        {
-            let frame = match message {
-                SuccessionMessage::Edition(_) => wire::encode_extension(KIND, message),
-                _ => Vec::new(),
-            };
-            self.out
-                .send_frame(to, Class::Control, identity::tagged(tag, &frame));
-        }
-        message.send(to, self.out);
     }
 
     /// Sends `node` this node's edition if that is newer, and asks for `node`'s if it is older.
@@ -100,7 +68,7 @@ impl SuccessionHandler<'_> {
             false => rotation.edition.clone().map(SuccessionMessage::Edition),
         };
         if let Some(message) = message {
-            self.send_about_editions(Destination::Node(node), &message);
+            message.send(Destination::Node(node), self.out);
         }
     }
 
@@ -115,7 +83,7 @@ impl SuccessionHandler<'_> {
 
     /// Tells the robots of a new edition at once, because no lease is renewed until they have it.
     pub(crate) fn announce(&mut self, edition: Edition) {
-        self.send_about_editions(Destination::Robots, &SuccessionMessage::Edition(edition));
+        SuccessionMessage::Edition(edition).send(Destination::Robots, self.out);
     }
 
     /// Runs once a heartbeat. Returns the edition that the leader should write next.
@@ -128,7 +96,7 @@ impl SuccessionHandler<'_> {
             || (is_witness && self.rotation.next_ask.has_come(now))
         {
             self.rotation.next_ask = Repeat::at(now + self.config.heartbeat * SELDOM);
-            self.send_about_editions(Destination::Near, &SuccessionMessage::Ask(self.config.edition));
+            SuccessionMessage::Ask(self.config.edition).send(Destination::Near, self.out);
         }
         // Where the witnesses are servers, nobody would listen.
         if !self.me.is_admitted() || !self.rotation.is_in_use(is_witness) {
@@ -150,7 +118,7 @@ impl SuccessionHandler<'_> {
     }
 
     fn view(&self, now: Time) -> Option<View<'_>> {
-        View::of(self.coordinator, self.config, self.lineage.is_ordered(), now)
+        View::of(self.coordinator, self.config, self.is_ordered, now)
     }
 
     /// The leader lets the robots that have stated nothing know that the fleet replaces its witnesses.

@@ -1,0 +1,184 @@
+//! How witnesses give their fleet an identity when no person founds it, and why an empty witness waits.
+
+use alloc::vec::Vec;
+
+use super::IdentityHandler;
+use super::card::{Card, Kinship, Memory};
+use crate::identity::{Forming, Identity, Youth};
+use crate::ids::NodeId;
+use crate::output::Outside;
+use crate::time::Time;
+use crate::transport::Destination;
+
+/// The recent cards of the listed witnesses, by ascending id, and the witnesses that have sent none.
+struct RollCall<'a> {
+    present: Vec<(NodeId, &'a Card)>,
+    missing: Vec<NodeId>,
+}
+
+impl RollCall<'_> {
+    fn first(&self, is_such: impl Fn(&Card) -> bool) -> Option<NodeId> {
+        let such = self.present.iter().filter(|(_, card)| is_such(card));
+        such.map(|(node, _)| *node).min()
+    }
+
+    fn are_all(&self, is_such: impl Fn(&Card) -> bool) -> bool {
+        self.missing.is_empty() && self.present.iter().all(|(_, card)| is_such(card))
+    }
+}
+
+impl IdentityHandler<'_> {
+    fn roll_call<'a>(&'a self, own: &'a Card, now: Time) -> RollCall<'a> {
+        let (mut present, mut missing) = (Vec::new(), Vec::new());
+        for witness in self.config.quorum().all().iter().copied() {
+            let card = self.lineage.recent_card(witness, now, self.config);
+            match if witness == self.me.id { Some(own) } else { card } {
+                Some(card) => present.push((witness, card)),
+                None => missing.push(witness),
+            }
+        }
+        RollCall { present, missing }
+    }
+
+    /// The robots in reach that remember a fleet, and take this node for one of its witnesses.
+    pub(super) fn robots_with_past(&self) -> impl Iterator<Item = (NodeId, &Card)> {
+        self.lineage.cards().filter(|(node, card)| {
+            let is_robot = card.memory == Memory::OfMember && !self.config.is_witness(*node);
+            is_robot && (card.is_newcomer || card.edition.names(self.me.id))
+        })
+    }
+
+    /// A node in reach whose past forbids the witnesses to begin a fleet. Among robots, the seats may have moved to any node.
+    fn node_with_past(&self) -> Option<NodeId> {
+        let has_past = |card: &Card| !matches!(card.memory, Memory::Nothing | Memory::OfObserver);
+        let mut cards = self.lineage.cards();
+        let found = match self.rotation.rules() {
+            Some(_) => cards.find(|(_, card)| has_past(card)),
+            None => self.robots_with_past().next(),
+        };
+        found.map(|(node, _)| node)
+    }
+
+    /// Whether this node has an empty journal, and must not take part before it has an identity.
+    pub(crate) fn awaits_fleet(&self) -> bool {
+        if self.lineage.identity.is_some() || self.rotation.edition().is_some() {
+            return false;
+        }
+        let requires_founding = self.lineage.requires_founding;
+        match self.config.is_witness(self.me.id) {
+            true => (requires_founding || self.me.gate.asks()) && self.me.lacks_memory(self.coordinator),
+            false => requires_founding,
+        }
+    }
+
+    /// Tells what a node that [awaits its fleet](Self::awaits_fleet) is waiting for.
+    pub(super) fn reason_to_wait(&self, own: &Card, now: Time) -> Outside {
+        let is_server = self.config.is_witness(self.me.id) && self.rotation.rules().is_none();
+        if own.requires_founding && !is_server {
+            return Outside::NotFounded;
+        }
+        let call = self.roll_call(own, now);
+        let is_settled = |card: &Card| card.identity.is_some() && card.youth.forming == Forming::Over;
+        if call.first(Card::has_own_memory).is_some() {
+            return match call.first(|card| card.has_own_memory() && is_settled(card)) {
+                Some(witness) if call.missing.is_empty() => Outside::MajorityLost(witness),
+                _ => Outside::Unanswered(call.missing),
+            };
+        }
+        if let Some(copy) = call.first(|card| card.is_copy) {
+            return Outside::BesideCopy(copy);
+        }
+        let with_past = call.first(is_settled).or_else(|| self.node_with_past());
+        match with_past {
+            Some(node) if call.missing.is_empty() => Outside::Remembered(node),
+            None if call.first(|card| card.requires_founding).is_some() => Outside::NotFounded,
+            _ => Outside::Unanswered(call.missing),
+        }
+    }
+
+    /// Whether this witness needs the cards of the other witnesses, because its identity is missing or is still young.
+    pub(super) fn needs_roll_call(&self) -> bool {
+        let lineage = &*self.lineage;
+        let may_rename = lineage.youth.is_provisional && self.robots_with_past().next().is_some();
+        let is_young = lineage.identity.is_none() || lineage.youth.forming != Forming::Over || may_rename;
+        is_young && self.config.is_witness(self.me.id) && !lineage.is_superseded
+    }
+
+    /// Draws an identity, replaces a provisional one, or ends the forming, if the cards allow it.
+    pub(crate) fn review_youth(&mut self, now: Time) {
+        if !self.needs_roll_call() {
+            return;
+        }
+        let since = *self.lineage.listens_since.get_or_insert(now);
+        let own = self.card(now);
+        let call = self.roll_call(&own, now);
+        let next = match own.identity {
+            None => self.draw_identity(&own, &call, now.since(since) >= self.config.suspicion, now),
+            Some(_) => self.identity_of_robots(&own, &call),
+        };
+        let has_majority = self.config.quorum().is_majority(|witness| {
+            let mut cards = call.present.iter();
+            cards.any(|(node, card)| *node == witness && card.has_own_memory() && card.identity == own.identity)
+        });
+        if let Some((identity, youth)) = next {
+            self.lineage.set_youth(youth, self.out);
+            self.lineage.keep(identity, self.out);
+            self.send_card(Destination::Near, false, now);
+            self.ask_witnesses(now);
+        } else if has_majority && own.youth.forming != Forming::Over && own.identity.is_some() {
+            // The others tell a witness that was empty with them that they remember nothing, so it cannot insist on memory.
+            let forming = match own.has_own_memory() {
+                true => Forming::Over,
+                false => Forming::FromMemory,
+            };
+            self.lineage.set_youth(Youth { forming, ..own.youth }, self.out);
+        }
+    }
+
+    /// Returns a new identity, if all witnesses lack one and it falls to this one to draw it.
+    fn draw_identity(
+        &self,
+        own: &Card,
+        call: &RollCall<'_>,
+        has_listened: bool,
+        now: Time,
+    ) -> Option<(Identity, Youth)> {
+        if !call.are_all(|card| card.identity.is_none()) {
+            return None;
+        }
+        let mut identity = Identity::new(self.draw_number(now), self.calendar.at(now).utc);
+        let mut youth = Youth {
+            is_provisional: true,
+            ..own.youth
+        };
+        // Journals from before fleets had identities may be a backup, of a fleet whose robots have got one since.
+        if let Some(holder) = call.first(Card::has_own_memory) {
+            return (holder == self.me.id).then_some((identity, youth));
+        }
+        // The only witness need not listen for robots first, because it takes their identity when it hears them.
+        let is_alone = call.present.len() == 1;
+        let is_new = call.are_all(|card| card.memory == Memory::Nothing && !card.requires_founding)
+            && (is_alone || (has_listened && self.node_with_past().is_none()));
+        identity.newcomers.push((self.me.id, self.me.number()));
+        (youth.forming, youth.is_provisional) = (Forming::FromNothing, is_alone);
+        (is_new && call.first(|_| true) == Some(self.me.id)).then_some((identity, youth))
+    }
+
+    /// Returns the identity that a robot remembers, if it replaces a provisional one.
+    ///
+    /// All witnesses must have that one. Otherwise this witness may just have been given the folder of another fleet.
+    fn identity_of_robots(&self, own: &Card, call: &RollCall<'_>) -> Option<(Identity, Youth)> {
+        let shares = |card: &Card| card.youth.is_provisional && card.identity == own.identity;
+        if !call.are_all(|card| shares(card) || card.identity.is_none()) || call.first(shares) != Some(self.me.id) {
+            return None;
+        }
+        let is_other = |card: &Card| matches!(own.kinship(card), Kinship::Foreign | Kinship::Behind);
+        let (_, card) = self.robots_with_past().find(|(_, card)| is_other(card))?;
+        let youth = Youth {
+            is_provisional: false,
+            former: self.lineage.tag(),
+            ..own.youth
+        };
+        Some((card.identity.clone()?, youth))
+    }
+}
