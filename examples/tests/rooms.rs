@@ -123,7 +123,7 @@ const LAYERS: &[(&str, &[&str])] = &[
         "fleet-zenoh/programs/src",
         &[
             "access answers crypto folder http_client jitter keys mqtt names node out stop wire_format",
-            "ask fleet_settings holds restore retired say site tasks",
+            "ask fleet_settings holds restore say site tasks",
             "links realtime rounds",
             "setup alerts api body feed health map metrics page placement requests ros2 update",
             "cli events reports traces log",

@@ -9,8 +9,8 @@ use crate::health::{Effect, Restriction};
 use crate::ids::{RobotId, TaskId};
 use crate::message::{Activity, Heartbeat};
 use crate::overrun::Overrun;
-use crate::place::Place;
-use crate::robot::Robot;
+use crate::place::{Place, Pose};
+use crate::robot::{Robot, RobotSpec};
 use crate::sorted::{SortedMap, SortedSet};
 use crate::time::Time;
 
@@ -25,6 +25,8 @@ pub struct Member {
     /// Its latest heartbeat.
     pub(crate) ask: u32,
     heard: Time,
+    /// For how long it had been silent at `heard`. Only a robot that this process has never heard has any.
+    earlier_silence: Duration,
     /// Its link has ended, and it was not heard since.
     link_is_down: bool,
     alive: bool,
@@ -75,6 +77,40 @@ impl Delay {
 }
 
 impl Member {
+    fn new(robot: Robot, restriction: Restriction, boot: u32, seat: usize, now: Time) -> Self {
+        let place = robot.pose().place;
+        Member {
+            robot,
+            restriction,
+            boot,
+            seat,
+            ask: 0,
+            heard: now,
+            earlier_silence: Duration::ZERO,
+            link_is_down: false,
+            alive: false,
+            is_out_of_reach: false,
+            activity: Activity::Idle,
+            works_since: None,
+            overdue: (0, None),
+            is_paused: false,
+            free: (place, now),
+            holds: SortedSet::new(),
+            delay: Delay::default(),
+        }
+    }
+
+    /// Describes a robot of which only the last `pose` is known, and that has had this `silence` at `now`.
+    pub(crate) fn stand_in(id: RobotId, pose: Pose, now: Time, silence: Duration) -> Option<Self> {
+        let mut robot = Robot::new(RobotSpec::new(id, pose.place)).ok()?;
+        robot.moved(pose).ok()?;
+        let (robot, restriction) = Restriction::decode(robot);
+        Some(Member {
+            earlier_silence: silence,
+            ..Member::new(robot, restriction, 0, 0, now)
+        })
+    }
+
     /// The robot as it has introduced itself, with its restriction.
     pub(crate) fn as_introduced(&self) -> Robot {
         self.restriction.encode(&self.robot)
@@ -114,6 +150,11 @@ impl Member {
     /// Returns when the coordinator last heard the robot.
     pub const fn heard(&self) -> Time {
         self.heard
+    }
+
+    /// Returns for how long the robot has been silent at `now`.
+    pub fn silence(&self, now: Time) -> Duration {
+        now.since(self.heard).saturating_add(self.earlier_silence)
     }
 
     /// Returns whether the robot is likely to answer: it is alive, was heard within three heartbeats, and its
@@ -253,26 +294,8 @@ impl Members {
         }
         let seat = self.seats.len();
         self.seats.push(id);
-        let place = robot.pose().place;
-        let member = Member {
-            robot,
-            restriction,
-            boot,
-            seat,
-            ask: 0,
-            heard: now,
-            link_is_down: false,
-            alive: false,
-            is_out_of_reach: false,
-            activity: Activity::Idle,
-            works_since: None,
-            overdue: (0, None),
-            is_paused: false,
-            free: (place, now),
-            holds: SortedSet::new(),
-            delay: Delay::default(),
-        };
-        self.members.insert(id, member);
+        self.members
+            .insert(id, Member::new(robot, restriction, boot, seat, now));
         Some(Arrival::Same)
     }
 

@@ -2,6 +2,7 @@
 
 mod absence;
 mod calendars;
+mod identity;
 mod memory;
 mod names;
 mod restart;

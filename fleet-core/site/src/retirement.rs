@@ -1,102 +1,27 @@
-//! Robots that people have [retired](crate::protocol::Retire). The witnesses keep the list as a document.
+//! The robots that people are shown: all that the fleet has had, but those that people have [retired](crate::protocol::Retire).
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use fleet_core::ledger::Commitment;
 use fleet_core::membership::Member;
-use fleet_core::store::{Document, WriteError};
-use fleet_core::{Node, RobotId, Time, Turn, UtcTime};
-use serde::{Deserialize, Serialize};
+use fleet_core::{Node, RobotId, Time, UtcTime};
+use serde::Deserialize;
 
 use crate::names;
 
-const DOCUMENT: &str = "retired";
-/// The version of the document. New optional fields do not change it.
-const FORMAT: u32 = 1;
-/// The list keeps this many robots, which fit into a document. The earliest goes first.
-const KEPT: usize = 500;
-
-/// The stored list: who was retired, and when.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct Retirements(BTreeMap<RobotId, UtcTime>);
-
-#[derive(Serialize, Deserialize)]
-struct Stored {
-    format: u32,
-    /// Microseconds since 1970, by robot.
-    robots: BTreeMap<String, i64>,
-}
-
-impl Retirements {
-    /// Returns the list that `node` knows. `None` if a later release has written it.
-    pub fn of(node: &Node) -> Option<Self> {
-        match node.document(DOCUMENT) {
-            Some(document) => Retirements::decode(document.value()),
-            None => Some(Retirements::default()),
-        }
+/// Reads the document in which release 0.1 has listed the retired robots.
+fn retired_before(document: &[u8]) -> BTreeMap<RobotId, UtcTime> {
+    #[derive(Default, Deserialize)]
+    struct Stored {
+        /// Microseconds since 1970, by robot.
+        robots: BTreeMap<String, i64>,
     }
-
-    /// Returns when `robot` was retired.
-    pub fn get(&self, robot: RobotId) -> Option<UtcTime> {
-        self.0.get(&robot).copied()
-    }
-
-    /// Notes that `robot` was retired `at` this time.
-    pub fn insert(&mut self, robot: RobotId, at: UtcTime) {
-        self.0.remove(&robot);
-        let earliest = self.0.iter().min_by_key(|(_, at)| **at).map(|(robot, _)| *robot);
-        if let Some(earliest) = earliest.filter(|_| self.0.len() >= KEPT) {
-            self.0.remove(&earliest);
-        }
-        self.0.insert(robot, at);
-    }
-
-    /// Takes out the robots that have reported to `node` since, and returns whether there were any.
-    pub fn remove_returned(&mut self, node: &Node, now: Time) -> bool {
-        let before = self.0.len();
-        self.0.retain(|robot, _| !node.is_heard_elsewhere(*robot));
-        for member in node.members() {
-            let robot = member.robot().id();
-            let heard = || node.utc(now).map(|utc| utc - now.since(member.heard()));
-            // The time tells of a robot that came and went while no majority could store that.
-            if self
-                .get(robot)
-                .is_some_and(|at| member.is_alive() || heard() > Some(at))
-            {
-                self.0.remove(&robot);
-            }
-        }
-        self.0.len() < before
-    }
-
-    /// Begins to replace the list that the node knows.
-    ///
-    /// # Errors
-    /// If the node cannot write now.
-    pub fn store(&self, turn: &mut Turn<'_>) -> Result<(), WriteError> {
-        let version = turn.node.document(DOCUMENT).map_or(0, Document::version);
-        turn.write_document(DOCUMENT, version, self.encode()).map(drop)
-    }
-
-    fn decode(bytes: &[u8]) -> Option<Self> {
-        let stored: Stored = serde_json::from_slice(bytes).ok()?;
-        let entry = |(name, micros): (String, i64)| {
-            let robot = RobotId::from_u128(names::id(&name).ok()?);
-            Some((robot, UtcTime::from_micros(micros)))
-        };
-        (stored.format == FORMAT).then(|| Retirements(stored.robots.into_iter().filter_map(entry).collect()))
-    }
-
-    fn encode(&self) -> Vec<u8> {
-        let robots = self.0.iter();
-        let stored = Stored {
-            format: FORMAT,
-            robots: robots
-                .map(|(robot, at)| (names::robot(*robot), at.as_micros()))
-                .collect(),
-        };
-        serde_json::to_vec(&stored).expect("plain data")
-    }
+    let stored: Stored = serde_json::from_slice(document).unwrap_or_default();
+    let entry = |(name, micros): (String, i64)| {
+        let robot = RobotId::from_u128(names::id(&name).ok()?);
+        Some((robot, UtcTime::from_micros(micros)))
+    };
+    stored.robots.into_iter().filter_map(entry).collect()
 }
 
 /// The robots that people are shown, and those that are left out because they are retired.
@@ -105,43 +30,59 @@ impl Retirements {
 #[derive(Clone, Debug)]
 pub struct Roster<'a> {
     node: &'a Node,
-    retired: Retirements,
+    retired: BTreeMap<RobotId, UtcTime>,
 }
 
 impl<'a> Roster<'a> {
     /// Looks at the witness `node` when its clock shows `now`.
     pub fn of(node: &'a Node, now: Time) -> Self {
-        let mut retired = Retirements::of(node).unwrap_or_default();
-        retired.remove_returned(node, now);
-        if !retired.0.is_empty() {
+        let before = node
+            .document("retired")
+            .map(|document| retired_before(document.value()));
+        let mut retired = before.unwrap_or_default();
+        retired.extend(node.retired_robots());
+        if !retired.is_empty() {
+            for member in node.members().chain(node.absent_members()) {
+                let (robot, heard) = (
+                    member.robot().id(),
+                    node.utc(now).map(|utc| utc - member.silence(now)),
+                );
+                // The time tells of a robot that came and went while no majority could store that.
+                if member.is_responsive(now, node.config()) || heard > retired.get(&robot).copied() {
+                    retired.remove(&robot);
+                }
+            }
             let (holders, loads) = (holders(node, now), loads(node));
             let is_loaded = |robot: &RobotId| loads.iter().any(|load| load.robot() == *robot);
-            retired
-                .0
-                .retain(|robot, _| !holders.contains(robot) && !is_loaded(robot));
+            retired.retain(|robot, _| {
+                !holders.contains(robot) && !is_loaded(robot) && !node.is_heard_elsewhere(*robot)
+            });
         }
         Roster { node, retired }
     }
 
-    /// Returns the [members](Node::members) that are not retired.
+    /// Returns the [members](Node::members) and the [absent ones](Node::absent_members) that are not retired, by their ids.
     pub fn members(&self) -> impl Iterator<Item = &'a Member> + use<'a, '_> {
-        let members = self.node.members();
-        members.filter(|member| !self.is_retired(member.robot().id()))
+        let mut members = Vec::from_iter(self.node.members().chain(self.node.absent_members()));
+        members.sort_by_key(|member| member.robot().id());
+        members
+            .into_iter()
+            .filter(|member| !self.is_retired(member.robot().id()))
     }
 
     /// Returns whether `robot` is left out.
     pub fn is_retired(&self, robot: RobotId) -> bool {
-        self.retired.get(robot).is_some()
+        self.retired.contains_key(&robot)
     }
 
     /// Returns the robots that are left out, each with the time of its order.
     pub fn retired(&self) -> impl Iterator<Item = (RobotId, UtcTime)> + '_ {
-        self.retired.0.iter().map(|(robot, at)| (*robot, *at))
+        self.retired.iter().map(|(robot, at)| (*robot, *at))
     }
 
     /// Returns how many robots to expect in a fleet of this `size`: one less for each that is retired and not replaced.
     pub fn expected(&self, size: usize) -> usize {
-        let left = size.saturating_sub(self.retired.0.len());
+        let left = size.saturating_sub(self.retired.len());
         left.max(self.members().count().min(size))
     }
 }
@@ -166,25 +107,12 @@ pub fn loads(node: &Node) -> Vec<Commitment> {
 
 #[cfg(test)]
 mod tests {
-    use fleet_core::store::MAX_VALUE;
-
     use super::*;
 
     #[test]
-    fn a_list_of_format_1_is_read_and_one_of_a_later_format_is_not() {
-        let stored = r#"{"format":1,"robots":{"amr-3":1798513393000000}}"#;
-        let list = Retirements::decode(stored.as_bytes()).unwrap();
-        assert_eq!(list.encode(), stored.as_bytes());
-        assert_eq!(Retirements::decode(stored.replace(":1,", ":2,").as_bytes()), None);
-    }
-
-    #[test]
-    fn a_full_list_fits_into_a_document_and_forgets_the_earliest() {
-        let (mut list, robot) = (Retirements::default(), |k: i64| {
-            RobotId::from_u128(u128::MAX - k as u128)
-        });
-        (0..=KEPT as i64).for_each(|k| list.insert(robot(k), UtcTime::from_micros((1 << 51) + k)));
-        assert_eq!((list.0.len(), list.get(robot(0))), (KEPT, None));
-        assert!(list.encode().len() <= MAX_VALUE);
+    fn a_list_of_format_1_is_read() {
+        let list = retired_before(br#"{"format":1,"robots":{"amr-3":1798513393000000}}"#);
+        let robot = RobotId::from_u128(names::id("amr-3").unwrap());
+        assert_eq!(list, [(robot, UtcTime::from_secs(1_798_513_393))].into());
     }
 }

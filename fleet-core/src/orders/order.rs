@@ -71,6 +71,10 @@ pub enum Command {
     /// halts, loads and granted floor. So the fleet begins with a locked halt. The outcome has that halt, and its robots are
     /// the new witnesses. The former ones are [kept out](crate::output::Outside::Superseded) when they meet the fleet.
     Recover(NodeId),
+    /// Says that a lost robot is switched off, and that a person has taken it off the floor. The floor and the resources
+    /// that it holds are free, and the fleet no longer [misses](crate::Node::absent_members) it until it reports again.
+    /// The outcome names the robot, unless it was retired before.
+    Retire(RobotId),
 }
 
 /// Which stranded load is to be put down, and where.
@@ -211,6 +215,7 @@ impl Order {
             Command::Free(..) => 9,
             Command::ConfirmPoses(_) => 10,
             Command::Found | Command::Recover(_) => 11,
+            Command::Retire(_) => 12,
             Command::Application { kind, .. } => 256 + u16::from(*kind),
         })
     }
@@ -237,6 +242,7 @@ impl Order {
             Command::Submit(_) | Command::Cancel(_) | Command::Change(..) | Command::Charge(_) => false,
             Command::Resume(_) | Command::Floor(_) | Command::Reopen(_) | Command::Free(..) => true,
             Command::Clear(..) | Command::Deliver(..) | Command::Unload(_) | Command::ConfirmPoses(_) => true,
+            Command::Retire(_) => true,
             Command::Pause(_, is_paused) => !is_paused,
             Command::Drain(_, drain) => drain.is_none(),
             Command::Application { releases, .. } => *releases,

@@ -107,6 +107,17 @@ pub enum Refusal {
     /// The sender lacks this [right](super::Rights). `None` stands for an order that no robot may give.
     #[error("{}", not_allowed(*.0))]
     NotAllowed(Option<Right>),
+    /// This robot is silent, but a lease of it may still run.
+    #[error(
+        "robot {0} has only just fallen silent, and may still move: give the order again in a few seconds"
+    )]
+    MayMove(RobotId),
+    /// This robot still has a load, of this task or of tasks that have ended.
+    #[error("robot {0} still has a load: take it off, and clear it first")]
+    Loaded(RobotId, Option<TaskId>),
+    /// This task waits for this robot.
+    #[error("task {1} waits for robot {0}: reopen or cancel it first")]
+    Awaited(RobotId, TaskId),
 }
 
 fn not_allowed(right: Option<Right>) -> String {

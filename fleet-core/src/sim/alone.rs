@@ -29,6 +29,14 @@ impl Sim {
         self.change_programs(|program| (program.cut_off, program.rights) = (cut_off, rights.clone()))
     }
 
+    /// Makes the witnesses [store the robots](crate::Node::absent_members), as those of real programs do.
+    pub fn keep_roster(&mut self) {
+        for slot in &mut self.slots {
+            slot.program.keeps_roster = true;
+            slot.node.keep_roster();
+        }
+    }
+
     /// Makes all nodes [ask](crate::Node::joining) before they take part, as real programs do. Call this before the first
     /// step.
     ///

@@ -39,6 +39,7 @@ pub(super) struct Program {
     pub(super) rules: Option<Rules>,
     pub(super) succession: Option<Succession>,
     pub(super) requires_founding: bool,
+    pub(super) keeps_roster: bool,
     pub(super) cut_off: CutOff,
     pub(super) rights: Rights,
 }
@@ -55,6 +56,9 @@ impl Program {
         }
         if self.requires_founding {
             node.require_founding();
+        }
+        if self.keeps_roster {
+            node.keep_roster();
         }
         let may_control = self.succession.is_some() || node.config().is_witness(node.id());
         match &self.rules {

@@ -57,10 +57,12 @@ pub(crate) const WITNESSES: &str = "fleet-core/witnesses";
 pub(crate) const ABSENCES: &str = "fleet-core/absences";
 /// Journals of release 0.1 may have this document. Nothing reads it, since they have the identity as an entry too.
 const IDENTITY: &str = "fleet-core/identity";
+/// The document with the robots that the fleet has had.
+pub(crate) const ROSTER: &str = "fleet-core/roster";
 /// The kind of the store's frames.
 pub(crate) const KIND: u8 = 65;
 /// The node's own documents change often, so no event tells of them. They do not count towards [`MAX_DOCUMENTS`].
-const OWN: [&[&str]; 2] = [&FLOOR, &[HALTS, RECEIPTS, WITNESSES, ABSENCES, IDENTITY]];
+const OWN: [&[&str]; 2] = [&FLOOR, &[HALTS, RECEIPTS, WITNESSES, ABSENCES, IDENTITY, ROSTER]];
 /// Several witnesses can each create a last document at the same time, so a node has room for more than the limit.
 const ROOM: usize = 2 * MAX_DOCUMENTS;
 

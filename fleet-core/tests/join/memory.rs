@@ -87,8 +87,7 @@ fn the_only_orchestrator_learns_from_robots_what_it_lost() {
 fn orchestrators_that_all_begin_without_memory_wait_for_leases_and_then_work() {
     let config = config(3);
     let mut site = Site::new();
-    // One of them is never started.
-    for (k, id) in config.witnesses.iter().enumerate().take(2) {
+    for (k, id) in config.witnesses.iter().enumerate() {
         site.start(
             Node::coordinator(config.clone(), *id, 1_000_000)
                 .unwrap()
@@ -97,6 +96,9 @@ fn orchestrators_that_all_begin_without_memory_wait_for_leases_and_then_work() {
     }
     let place = site.start(Node::robot(config.clone(), robot(1, 0.0), 1).unwrap().joining(9));
     // Robots that are not heard yet may have it from an earlier start.
+    site.wait(5.0, |site| (0..3).all(|k| site.is_inside(k)));
+    // One of them dies before the fleet has worked.
+    site.kill(2);
     site.run(4.0);
     site.submit(0, 7, 0.0, 1);
     site.run(3.0);

@@ -108,7 +108,8 @@ impl Site {
             let node = Node::coordinator(config.clone(), *id, 1).unwrap();
             site.start(node.joining(900 + k as u64));
         }
-        site.run(config.lease.guard().as_secs_f64() + 3.0); // they cannot know that they are new
+        // They listen for robots that remember a fleet, and then wait for leases, since they cannot know that they are new.
+        site.run((config.suspicion + config.lease.guard()).as_secs_f64() + 3.0);
         for k in 1..=robots {
             let node = Node::robot(config.clone(), robot(k, 10.0 * (k - 1) as f64), 1).unwrap();
             site.start(node.joining(k as u64));
@@ -138,6 +139,11 @@ impl Site {
 
     pub(crate) fn cut_between(&mut self, one: usize, other: usize) {
         self.parted.extend([[one, other], [other, one]]);
+    }
+
+    /// Ends all cuts between two processes.
+    pub(crate) fn join_all(&mut self) {
+        self.parted.clear();
     }
 
     /// Whether the others have let it in.

@@ -47,7 +47,6 @@ pub mod realtime;
 pub mod reports;
 pub mod requests;
 mod restore;
-mod retired;
 pub mod robot;
 mod ros2;
 mod rounds;

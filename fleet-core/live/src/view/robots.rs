@@ -99,7 +99,7 @@ impl View<'_> {
     /// Seconds since the last sign of a robot that does not answer.
     pub(super) fn silence(&self, member: &Member) -> Option<u64> {
         let answers = member.is_responsive(self.now, self.node.config());
-        (!answers).then(|| self.now.since(member.heard()).as_secs())
+        (!answers).then(|| member.silence(self.now).as_secs())
     }
 }
 

@@ -67,7 +67,7 @@ impl RobotState {
         }
     }
 
-    /// Describes the robots that hold a resource or have a commitment, and have not reported since `node` started.
+    /// Describes the robots that hold a resource or have a commitment, and of which `node` knows nothing else.
     pub(super) fn of_unheard(now: Time, node: &Node, map: Option<&SiteMap>) -> BTreeMap<RobotId, Self> {
         let holders = node.resource_usage(now).flat_map(|usage| usage.holders);
         let holders = holders.filter(|user| user.watched.is_none());
@@ -78,7 +78,7 @@ impl RobotState {
                 .iter()
                 .map(|one| (one.robot(), Some(one.place()))),
         );
-        for member in node.members() {
+        for member in node.members().chain(node.absent_members()) {
             places.remove(&member.robot().id());
         }
         let describe = |(robot, place): (RobotId, Option<Place>)| {

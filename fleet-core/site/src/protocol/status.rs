@@ -148,7 +148,7 @@ impl Status {
             robot: names::robot(member.robot().id()),
             state: RobotState::at(now, node, member, map),
             tasks: owned.get(&member.robot().id()).copied().unwrap_or_default(),
-            heard: Some(now.since(member.heard()).as_secs_f64()),
+            heard: Some(member.silence(now).as_secs_f64()),
             ..RobotStatus::default()
         };
         let unheard = |(robot, state): (RobotId, RobotState)| RobotStatus {

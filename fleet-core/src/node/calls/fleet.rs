@@ -10,7 +10,7 @@ use crate::membership::{HaltState, Member};
 use crate::message::Drain;
 use crate::node::Node;
 use crate::resource::{self, User};
-use crate::time::Time;
+use crate::time::{Time, UtcTime};
 
 /// # Robots and halts
 impl Node {
@@ -19,12 +19,28 @@ impl Node {
         self.coordinator.iter().flat_map(Coordinator::members)
     }
 
+    /// Returns the robots that the fleet has stored, but that have not reported to this witness since it started. Only
+    /// their last poses are known, and how long they have been [silent](Member::silence).
+    ///
+    /// Witnesses that [ask to join](Self::joining) store each robot until a person [retires](crate::orders::Command::Retire) it.
+    pub fn absent_members(&self) -> impl Iterator<Item = &Member> {
+        self.parts.roster.stand_ins().iter().filter(|member| {
+            let coordinator = self.coordinator.as_ref();
+            coordinator.is_some_and(|it| it.member(member.robot().id()).is_none())
+        })
+    }
+
+    /// Returns the robots that people have [retired](crate::orders::Command::Retire), each with the time of the command.
+    pub fn retired_robots(&self) -> impl Iterator<Item = (RobotId, UtcTime)> + '_ {
+        self.parts.roster.retired()
+    }
+
     /// Returns how `robot` is to leave service, as far as this witness knows. `None` if the robot is in service.
     pub fn drain_of(&self, robot: RobotId) -> Option<Drain> {
         self.coordinator.as_ref()?.drain_of(robot)
     }
 
-    /// Returns what `robot` does, or why it stands. `None` if this node is no witness, or the robot has not reported to it.
+    /// Returns what `robot` does, or why it stands. `None` if this node is no witness, or does not know the robot.
     pub fn condition(&self, now: Time, robot: RobotId) -> Option<Condition> {
         let mut condition = self.bare_condition(now, robot)?;
         if matches!(condition, Condition::Travelling | Condition::GoingToCharger)
@@ -61,6 +77,13 @@ impl Node {
     }
 
     fn bare_condition(&self, now: Time, robot: RobotId) -> Option<Condition> {
+        if self.coordinator.as_ref()?.member(robot).is_none() {
+            let lost = self.parts.roster.has_listened(now, self.config()) && !self.is_heard_elsewhere(robot);
+            let mut absent = self.absent_members();
+            return absent
+                .any(|it| it.robot().id() == robot)
+                .then_some(Condition::Silent { lost });
+        }
         let (queue, now) = (self.parts.resources.queue(), self.calendar.at(now));
         Some(
             match self

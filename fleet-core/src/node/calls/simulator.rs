@@ -13,6 +13,11 @@ impl Node {
         self.takes_part() && self.coordinator.is_some() && !self.is_copy() && !self.lacks_memory()
     }
 
+    /// Lets a witness store the robots although it does not ask to join.
+    pub(crate) const fn keep_roster(&mut self) {
+        self.parts.roster.is_wanted = true;
+    }
+
     /// The tag of the fleet that this node belongs to.
     pub(crate) fn fleet_tag(&self) -> Option<Tag> {
         self.parts.lineage.tag()

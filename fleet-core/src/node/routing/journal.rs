@@ -68,7 +68,11 @@ impl Node {
         entries.extend(of_parts.extract_if(.., |entry| {
             matches!(
                 entry,
-                Entry::Fleet(_) | Entry::Youth(_) | Entry::Superseded | Entry::NoVoteSince(_) | Entry::Witnesses(_)
+                Entry::Fleet(_)
+                    | Entry::Youth(_)
+                    | Entry::Superseded
+                    | Entry::NoVoteSince(_)
+                    | Entry::Witnesses(_)
             )
         }));
         let of_witness = self.coordinator.iter().flat_map(Coordinator::memory);

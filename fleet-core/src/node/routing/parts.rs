@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 
 use super::Routing;
 use crate::context::Context;
-use crate::coordinator::reach;
+use crate::coordinator::{Coordinator, reach};
 use crate::ids::{NodeId, RobotId};
 use crate::ledger::commitment::{self, CommitmentMessage};
 use crate::ledger::{Entry, change};
@@ -38,6 +38,7 @@ use crate::node::witnesses::handover::{self, Handover};
 use crate::node::witnesses::hearing::Hearing;
 use crate::node::witnesses::identity::Lineage;
 use crate::node::witnesses::observer::Observing;
+use crate::node::witnesses::roster::Roster;
 use crate::node::witnesses::succession::Rotation;
 use crate::orders::Rights;
 use crate::regime::Strategy;
@@ -92,6 +93,7 @@ parts! {
     rotation: Rotation,
     handover: Handover,
     attendance: Attendance,
+    roster: Roster,
     hearing: Hearing,
     observing: Observing,
     clocks: Clocks,
@@ -221,6 +223,7 @@ impl Routing<'_> {
         );
         self.parts.confirmations.step(is_admitted, cx);
         self.parts.estimates.step(cx);
+        self.parts.roster.follow(self.store, me.takes_part(), cx);
         if !is_admitted {
             return;
         }
@@ -253,6 +256,19 @@ impl Routing<'_> {
             briefing::step(coordinator, me, cx);
         }
         self.step_settings(has_majority, cx);
+        self.step_roster(has_majority, cx);
+    }
+
+    fn step_roster(&mut self, has_majority: bool, cx: &mut Context<'_>) {
+        let leads = |own: &&Coordinator| has_majority && own.leads(cx.now.time) && own.witness().is_ready();
+        if let Some(leader) = self.coordinator.as_ref().filter(leads)
+            && let Some(decision) = self
+                .parts
+                .roster
+                .step(leader, self.me.gate.asks(), self.store, cx)
+        {
+            self.parts.decisions.write(decision, self.store, cx);
+        }
     }
 
     /// Follows the settings of the fleet and the rollout, and lets the leader decide on their next versions.

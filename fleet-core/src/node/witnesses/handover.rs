@@ -129,7 +129,8 @@ impl Handover {
     ) -> Option<Parcel> {
         match message {
             HandoverMessage::Parcel(parcel) => {
-                let is_believed = rules.is_some_and(|rules| rules.allows(from)) || self.first_witnesses.contains(&from);
+                let is_believed =
+                    rules.is_some_and(|rules| rules.allows(from)) || self.first_witnesses.contains(&from);
                 (is_believed && cx.config.is_witness(me)).then_some(parcel)
             }
             HandoverMessage::Stored(answered, refused) => {

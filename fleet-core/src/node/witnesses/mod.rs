@@ -6,4 +6,5 @@ pub(crate) mod handover;
 pub(crate) mod hearing;
 pub(crate) mod identity;
 pub(crate) mod observer;
+pub(crate) mod roster;
 pub(crate) mod succession;

@@ -125,7 +125,11 @@ impl Sim {
                 if !self.slots[slot].up || !self.may_swap(slot) || !self.may_forget(node) {
                     return;
                 }
-                *self.human_errors.counts.entry("folder of a witness swapped").or_default() += 1;
+                *self
+                    .human_errors
+                    .counts
+                    .entry("folder of a witness swapped")
+                    .or_default() += 1;
                 self.swap_folder(slot, restart + until);
                 (restart, false)
             }

@@ -78,7 +78,8 @@ impl Sim {
             let other = &self.slots[*slot];
             other.up && other.node.id() != node && other.node.fleet_tag() == own.fleet_tag()
         };
-        let has_nothing = own.lacks_memory() && (own.fleet_tag().is_none() || self.witnesses.iter().any(is_shared));
+        let has_nothing =
+            own.lacks_memory() && (own.fleet_tag().is_none() || self.witnesses.iter().any(is_shared));
         let may = has_nothing || !self.needs_memory_of(node);
         if may {
             self.human_errors.forgetful.insert(node);

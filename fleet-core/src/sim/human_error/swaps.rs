@@ -44,7 +44,8 @@ impl Sim {
     /// W2: no node of this fleet has the identity or the task of the other site.
     pub(super) fn check_fleet_of(&mut self, slot: usize) {
         let node = &self.slots[slot].node;
-        let is_mixed = node.fleet_tag() == Some(foreign_identity().tag()) || node.state(FOREIGN_TASK).is_some();
+        let is_mixed =
+            node.fleet_tag() == Some(foreign_identity().tag()) || node.state(FOREIGN_TASK).is_some();
         if is_mixed && !self.human_errors.swapped.contains_key(&slot) {
             let what = format!("{} has taken the memory of another site", node.id());
             self.succession.broken = Some(("W2", what));
@@ -60,7 +61,11 @@ impl Sim {
         let has_one_witness = self.config.witnesses.len() == 1;
         for slot in 0..self.slots.len() {
             let node = &self.slots[slot].node;
-            let is_due = self.human_errors.swapped.get(&slot).is_some_and(|until| *until <= self.now);
+            let is_due = self
+                .human_errors
+                .swapped
+                .get(&slot)
+                .is_some_and(|until| *until <= self.now);
             let is_stranded = has_one_witness && matches!(node.kept_out(), Some(Outside::OtherFleet(_)));
             if !self.slots[slot].up || !(is_due || is_stranded) {
                 continue;

@@ -20,7 +20,9 @@ pub(super) fn found(asker: &Asker, json: bool) -> Result<(), Failure> {
             answer.witnesses.join(", ")
         );
         if let Some(halt) = &answer.halt {
-            outln!("It keeps the robots that remember the former fleet, but has none of its tasks and halts.");
+            outln!(
+                "It keeps the robots that remember the former fleet, but has none of its tasks and halts."
+            );
             print_halt(halt);
         }
     });

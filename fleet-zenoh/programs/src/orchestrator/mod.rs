@@ -32,7 +32,7 @@ use crate::rounds::{self, Round, Rounds};
 use crate::setup::Settings;
 use crate::site::Site;
 use crate::traces::OrchestratorSpans;
-use crate::{Wrong, alerts, holds, names, node, restore, retired, say, scheduler};
+use crate::{Wrong, alerts, holds, names, node, restore, say, scheduler};
 pub use backup::{back_up, trust_copy};
 use network::Network;
 use observers::Observers;
@@ -270,7 +270,6 @@ impl Orchestrator<'_> {
         let mut alerts = alerts::Keeper::new(self.monitoring.board(), self.feeds.history.clone());
         let mut bodies = bodies::BodyLog::new();
         let mut body_gate = body_gate::Keeper::new(self.settings, self.id);
-        let mut retired = retired::Keeper::new();
         while !stop.load(Ordering::Relaxed) && !handle.is_stopped() {
             thread::sleep(LOOK);
             let boot = node.joined.load(Ordering::Relaxed);
@@ -293,7 +292,6 @@ impl Orchestrator<'_> {
             bodies.keep(&handle);
             body_gate.keep(&handle);
             self.records.figures.keep(&handle);
-            retired.keep(&handle);
             calendar.keep(&handle);
             rounds.keep(&handle);
             self.site.keep(&handle);

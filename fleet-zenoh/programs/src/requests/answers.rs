@@ -5,8 +5,8 @@ use fleet_core::output::Outside;
 use fleet_core::{Node, TaskId, Waiting};
 use fleet_maps::SiteMap;
 use fleet_site::protocol::{
-    self, Cleared, Drained, Founded, Freed, HaltRecord, PoseConfirmed, Reopened, StrandedLoad, Submitted,
-    TaskChanged, Unloading,
+    self, Cleared, Drained, Founded, Freed, HaltRecord, PoseConfirmed, Reopened, Retired, StrandedLoad,
+    Submitted, TaskChanged, Unloading,
 };
 use fleet_zenoh::Turn;
 use fleet_zenoh::site::shared::news;
@@ -15,7 +15,7 @@ use super::audit::Outcome;
 use super::context::NOT_STORED;
 use super::mistakes::refused_tasks;
 use super::translate::Given;
-use super::{change, charge, loads, pause, resources, submit, traffic};
+use super::{change, charge, loads, pause, resources, retire, submit, traffic};
 use crate::{Wrong, names};
 
 /// What the node has said of an order so far.
@@ -44,6 +44,9 @@ pub(super) fn said(given: &Given, parts: &[Progress], map: Option<&SiteMap>, tur
     match (&first.outcome.refusal, command) {
         (Some(why), Some(Command::Change(task, _))) if first.stage == Stage::Hindered => {
             said.delay = Some(format!("{}: {why}", names::task(*task)));
+        }
+        (Some(why), Some(Command::Retire(_))) if first.stage == Stage::Hindered => {
+            said.delay = Some(names::readable(&why.to_string()));
         }
         (why, Some(Command::Found | Command::Recover(_))) if first.stage != Stage::Done => {
             let waits = || "the robots have not answered yet: ask again".to_owned();
@@ -141,6 +144,11 @@ fn answer(
             answer.halt = outcome.given.as_ref().map(HaltRecord::of);
             Outcome::Founded(answer)
         }
+        [Command::Retire(robot)] => {
+            let (mut answer, is_new) = (Retired::default(), !outcome.robots.is_empty());
+            answer.robot = names::robot(robot);
+            Outcome::Retired { answer, is_new }
+        }
         [Command::Drain(_, how)] => {
             let mut answer = Drained::default();
             (answer.robots, answer.how) = (outcome.robots.iter().copied().map(names::robot).collect(), how);
@@ -156,6 +164,7 @@ fn explain(refusal: &Refusal, given: &Given, node: &Node) -> Wrong {
         [Command::Deliver(robot, task)] => loads::explain(refusal, *robot, Some(*task), "task"),
         [Command::Unload(unload)] => loads::explain(refusal, unload.robot, unload.task, "robot"),
         [Command::Free(robot, resource)] => resources::explain(refusal, *robot, resource.as_deref()),
+        [Command::Retire(robot)] => retire::explain(refusal, *robot),
         [Command::Found | Command::Recover(_)] => Some(Wrong::new("", names::readable(&refusal.to_string()))),
         _ => None,
     };
@@ -194,7 +203,13 @@ fn contested(tasks: &[(TaskId, TaskOutcome)]) -> Option<String> {
 
 /// Why an order with these `pending` tasks is not confirmed.
 fn unconfirmed(pending: &[TaskId], turn: &Turn<'_>) -> String {
-    if let Some(why @ (Outside::NotFounded | Outside::Unanswered(_) | Outside::Remembered(_) | Outside::MajorityLost(_))) = turn.node.kept_out() {
+    if let Some(
+        why @ (Outside::NotFounded
+        | Outside::Unanswered(_)
+        | Outside::Remembered(_)
+        | Outside::MajorityLost(_)),
+    ) = turn.node.kept_out()
+    {
         return format!(
             "the order is not given, because {}",
             news::kept_out(&names::node(turn.node.id()), why)

@@ -1,13 +1,12 @@
 //! The orders that edit a document whose format only the site knows. The node says when it is their turn.
 
-use fleet_core::Subject;
 use fleet_core::orders::Command;
 use fleet_site::protocol::{Verb, from_json, to_json};
 use serde_json::Value;
 
-use super::context::{Context, robot_ids};
+use super::context::Context;
 use super::ids::hash;
-use super::{alerts, resources, retire, settings};
+use super::{alerts, resources, settings};
 use crate::Wrong;
 use crate::ask::Refusal;
 
@@ -16,7 +15,7 @@ pub(super) fn command(verb: Verb, json: &Value) -> Command {
     Command::Application {
         kind: verb as u8,
         about: (verb == Verb::Hold).then(held),
-        releases: verb == Verb::Retire || (verb == Verb::Hold && json["seconds"] == 0),
+        releases: verb == Verb::Hold && json["seconds"] == 0,
     }
 }
 
@@ -24,18 +23,8 @@ pub(super) fn command(verb: Verb, json: &Value) -> Command {
 pub(super) fn act(context: &Context, verb: Verb, caller: &str, json: &Value) -> Result<Value, Refusal> {
     Ok(match verb {
         Verb::Hold => to_json(&resources::hold(context, caller, from_json(json)?)?),
-        Verb::Retire => to_json(&retire::retire(context, caller, &from_json(json)?)?),
         Verb::Acknowledge => to_json(&alerts::acknowledge(context, caller, from_json(json)?)?),
         Verb::Place => to_json(&settings::add_place(context, caller, &from_json(json)?)?),
         _ => return Err(Wrong::new("", "this orchestrator does not know the verb: upgrade it").into()),
     })
-}
-
-/// What a majority has to store beside the document.
-pub(super) fn subjects(verb: Verb, answer: &Value) -> Vec<Subject> {
-    let retired = answer["robot"].as_str().filter(|_| verb == Verb::Retire);
-    robot_ids(retired.map(str::to_owned).as_slice())
-        .into_iter()
-        .map(Subject::Resources)
-        .collect()
 }

@@ -5,7 +5,7 @@
 use fleet_core::TaskId;
 use fleet_site::protocol::{
     Cancelled, ChangeTask, Charging, Cleared, Drained, Founded, Freed, Paused, PoseConfirmed, RefusedTask,
-    Reopened, Submitted, TaskChanged, Unloading, Verb, to_json,
+    Reopened, Retired, Submitted, TaskChanged, Unloading, Verb, to_json,
 };
 use fleet_zenoh::Access;
 use fleet_zenoh::audit::{Audit, AuditRecord};
@@ -34,6 +34,13 @@ pub(super) enum Outcome {
     Freed(Freed),
     PoseConfirmed(PoseConfirmed),
     Founded(Box<Founded>),
+    Retired {
+        #[serde(flatten)]
+        answer: Retired,
+        /// Whether it was this order that retired the robot.
+        #[serde(skip)]
+        is_new: bool,
+    },
 }
 
 /// Sends an answer. Whether anybody still waits for it is not known.
@@ -138,6 +145,8 @@ impl Scribe {
             Outcome::Charging(answer) => told(&answer.robots, "goes to charge"),
             Outcome::PoseConfirmed(answer) => told(&answer.robots, "is where its pose says"),
             Outcome::Founded(answer) => told(&answer.witnesses, "is a witness"),
+            Outcome::Retired { is_new: false, .. } => {}
+            Outcome::Retired { answer, .. } => noted(&answer.robot),
             Outcome::Freed(answer) => noted(&format!("{} of {}", answer.resources.join(", "), answer.robot)),
             Outcome::Changed(answer) => {
                 let task = to_json(&answer.changed);
@@ -203,13 +212,7 @@ impl Scribe {
         // A client repeats these until a majority has stored them. `changed` writes each down once.
         let is_repeated = matches!(
             verb,
-            Verb::Hold
-                | Verb::Retire
-                | Verb::Update
-                | Verb::Configure
-                | Verb::Floor
-                | Verb::Place
-                | Verb::Acknowledge
+            Verb::Hold | Verb::Update | Verb::Configure | Verb::Floor | Verb::Place | Verb::Acknowledge
         );
         (verb.is_order() && !is_repeated).then(|| (verb.name(), self.who(caller)))
     }

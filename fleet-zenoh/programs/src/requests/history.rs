@@ -74,6 +74,11 @@ pub(super) fn note(context: &Context, query: &Query, came: UtcTime, outcome: &Ou
         }
         Outcome::Drained(answer) => of_site(&answer.robots, answer.words()),
         Outcome::Freed(answer) => of_site(std::slice::from_ref(&answer.robot), answer.words()),
+        Outcome::Retired { answer, is_new } => {
+            if let Some(event) = TaskEvent::of_edit(came, caller, verb, &answer.robot).filter(|_| *is_new) {
+                note_site(context, &order, event);
+            }
+        }
         Outcome::PoseConfirmed(answer) => of_site(&answer.robots, answer.words()),
         Outcome::Changed(answer) => {
             let task = to_json(&answer.changed);

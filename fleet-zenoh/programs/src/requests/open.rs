@@ -192,8 +192,8 @@ impl Open {
             }
             other => other?,
         };
-        let subjects = application::subjects(given.verb, &answer);
-        context.ask_first(move |turn| turn.finish_order(&given.parts[0], answer.to_string().into(), subjects))
+        context
+            .ask_first(move |turn| turn.finish_order(&given.parts[0], answer.to_string().into(), Vec::new()))
     }
 
     /// Writes the audit and the history.
@@ -204,6 +204,11 @@ impl Open {
                 history::note_floor(context, query, self.came, &given.caller, &order);
             }
             return traffic::note(context, &given.caller, &given.json, said.refusal.clone());
+        }
+        if given.verb == Verb::Retire {
+            let health = context.health.clone();
+            // The board does the same at its next look, but the caller may ask before that.
+            let _ = context.ask(move |turn| health.forget_retired(turn));
         }
         if let Some(answer) = &said.answer {
             audit.answered(query, answer);

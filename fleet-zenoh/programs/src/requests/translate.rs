@@ -13,7 +13,7 @@ use zenoh::query::Query;
 
 use super::context::{Context, PART, read, robot_ids, task_ids};
 use super::ids::{self, FormerId};
-use super::{application, change, loads, pause, resources, submit, traffic};
+use super::{application, change, loads, pause, resources, retire, submit, traffic};
 use crate::ask::{self, Refusal};
 use crate::feed::{Clearing, Feed};
 use crate::{Wrong, names};
@@ -94,6 +94,13 @@ impl Given {
             }
             return progress;
         }
+        // The node knows nothing of a robot that was retired under release 0.1.
+        if let [Command::Retire(robot)] = order.commands[..]
+            && turn.node.retired_robots().all(|(other, _)| other != robot)
+            && Roster::of(turn.node, turn.now).is_retired(robot)
+        {
+            return Stage::Done.into();
+        }
         let Some(history) = &self.history else {
             return turn.give_order(order);
         };
@@ -153,6 +160,7 @@ fn commands(
             let id = names::id(&from).map_err(|error| Wrong::new("from", error))?;
             Command::Recover(NodeId::from_u128(id))
         }
+        Verb::Retire => retire::command(&from_json(json)?)?,
         Verb::Free => resources::free(from_json(json)?)?,
         _ => application::command(verb, json),
     }])

@@ -31,7 +31,8 @@ struct Stored {
 pub(super) fn known(node: &Node, now: Time) -> BTreeSet<RobotId> {
     let mut robots = stored(node);
     robots.extend(holders(node, now));
-    robots.extend(node.members().map(|member| member.robot().id()));
+    let members = node.members().chain(node.absent_members());
+    robots.extend(members.map(|member| member.robot().id()));
     robots.extend(node.commitments().iter().map(|load| load.robot()));
     robots.extend(node.records().filter_map(|record| record.state.robot));
     robots.extend(node.halts().iter().flat_map(|halt| halt.robots()));

@@ -27,6 +27,7 @@ mod halts;
 mod health;
 mod help;
 mod http;
+mod identity;
 #[path = "../../../../fleet-core/tests/shared/left_out.rs"]
 mod left_out;
 mod loads;

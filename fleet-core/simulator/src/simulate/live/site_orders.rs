@@ -1,7 +1,6 @@
 //! Orders from the page that concern robots and the floor. They go to the leader as those of a site do.
 
 use fleet_core::halt::{Halt, HaltId, Resume};
-use fleet_core::membership::Member;
 use fleet_core::movement::{Closure, FloorOrder};
 use fleet_core::orders::Command;
 use fleet_core::{Point, RobotId};
@@ -10,7 +9,6 @@ use fleet_site::protocol::{
     ChangeFloor, Clear, ConfirmPose, Free, Freed, HaltRecord, Pause, Paused, PoseConfirmed, Retire,
     TaskEvent, Verb,
 };
-use fleet_site::retirement::{self, Retirements};
 
 use super::world::{VISITOR, World};
 
@@ -96,25 +94,7 @@ pub(super) fn confirm_pose(world: &mut World, order: &ConfirmPose) -> Result<(),
 
 pub(super) fn retire(world: &mut World, order: &Retire) -> Result<(), String> {
     let (name, robot) = (&order.robot, robot(world, &order.robot)?);
-    world.at_leader(|turn| {
-        let lives = |member: &Member| member.robot().id() == robot && member.is_alive();
-        if turn.node.members().any(lives) {
-            return Err(format!("{name} does not count as lost, and may still move"));
-        }
-        if retirement::loads(turn.node)
-            .iter()
-            .any(|load| load.robot() == robot)
-        {
-            return Err(format!("{name} still has a load: clear it first"));
-        }
-        let mut retired = Retirements::of(turn.node).unwrap_or_default();
-        retired.insert(robot, turn.utc());
-        retired.store(turn).map_err(|error| error.to_string())?;
-        // These are refused if the robot holds nothing any more.
-        let _ = turn.free_resources(robot, None);
-        let _ = turn.order_floor(FloorOrder::Remove(robot));
-        Ok(())
-    })??;
+    world.give(Command::Retire(robot))?;
     world.note(TaskEvent::of_edit(world.calendar(), VISITOR, Verb::Retire, name));
     Ok(())
 }

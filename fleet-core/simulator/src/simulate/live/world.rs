@@ -73,6 +73,7 @@ impl World {
             input.for_bodies(input.setup(&choices), &operations)
         };
         let mut sim = input.control.start(Sim::new(setup(choices.cache_bytes))?)?;
+        sim.keep_roster();
         let for_page = setup(Some(ROUTE_CACHE));
         Ok(World {
             updates: operations.start(&input.scenario, &mut sim)?,

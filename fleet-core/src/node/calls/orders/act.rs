@@ -3,7 +3,7 @@
 use alloc::string::ToString;
 use alloc::vec::Vec;
 
-use super::{loads, tasks};
+use super::{loads, retire, tasks};
 use crate::condition::Condition;
 use crate::halt::{Halt, Resume};
 use crate::ids::RobotId;
@@ -49,6 +49,7 @@ pub(super) fn carry_out(
         Command::Deliver(robot, task) => loads::deliver(*robot, *task, effect, turn),
         Command::Unload(unload) => loads::unload(unload, effect, turn),
         Command::Free(robot, resource) => free(*robot, resource.as_deref(), effect, turn),
+        Command::Retire(robot) => retire::retire(*robot, pending.may_have_run(), effect, turn),
         Command::ConfirmPoses(robots) => confirm_poses(robots.as_deref(), effect, turn),
         Command::Charge(robots) => {
             effect
@@ -155,8 +156,9 @@ fn drain(
     effect: &mut Effect,
     turn: &mut Turn<'_>,
 ) -> Result<(), Hitch> {
-    let known = Vec::from_iter(turn.node.members().map(|member| member.robot().id()));
-    if let Some(stranger) = robots.iter().find(|robot| known.binary_search(robot).is_err()) {
+    let known = turn.node.members().chain(turn.node.absent_members());
+    let known = SortedSet::from_iter(known.map(|member| member.robot().id()));
+    if let Some(stranger) = robots.iter().find(|robot| !known.contains(*robot)) {
         return Err(Refusal::UnknownRobot(*stranger).into());
     }
     effect.outcome.robots.extend(robots);

@@ -5,6 +5,7 @@
 mod act;
 mod awaited;
 mod loads;
+mod retire;
 mod tasks;
 
 use alloc::boxed::Box;

@@ -118,7 +118,9 @@ impl IdentityHandler<'_> {
         };
         let has_majority = self.config.quorum().is_majority(|witness| {
             let mut cards = call.present.iter();
-            cards.any(|(node, card)| *node == witness && card.has_own_memory() && card.identity == own.identity)
+            cards.any(|(node, card)| {
+                *node == witness && card.has_own_memory() && card.identity == own.identity
+            })
         });
         if let Some((identity, youth)) = next {
             self.lineage.set_youth(youth, self.out);
@@ -169,7 +171,9 @@ impl IdentityHandler<'_> {
     /// All witnesses must have that one. Otherwise this witness may just have been given the folder of another fleet.
     fn identity_of_robots(&self, own: &Card, call: &RollCall<'_>) -> Option<(Identity, Youth)> {
         let shares = |card: &Card| card.youth.is_provisional && card.identity == own.identity;
-        if !call.are_all(|card| shares(card) || card.identity.is_none()) || call.first(shares) != Some(self.me.id) {
+        if !call.are_all(|card| shares(card) || card.identity.is_none())
+            || call.first(shares) != Some(self.me.id)
+        {
             return None;
         }
         let is_other = |card: &Card| matches!(own.kinship(card), Kinship::Foreign | Kinship::Behind);

@@ -144,7 +144,8 @@ impl IdentityHandler<'_> {
         };
         let quorum = self.config.quorum();
         let witnesses = quorum.all().iter().chain(named).copied();
-        for witness in SortedSet::from_iter(witnesses.filter(|node| *node != self.me.id && !is_current(node))) {
+        for witness in SortedSet::from_iter(witnesses.filter(|node| *node != self.me.id && !is_current(node)))
+        {
             self.send_card(Destination::Node(witness), true, now);
         }
     }

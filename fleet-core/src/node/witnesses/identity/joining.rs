@@ -31,13 +31,16 @@ impl IdentityHandler<'_> {
             return other.admits;
         }
         // The fleet may need this witness before it can work again.
-        let can_restore = other.edition.quorum().is_in_every_majority(self.me.id, |witness| {
-            let mut cards = self.lineage.cards();
-            other.left_behind.contains(&witness)
-                || cards.any(|(node, card)| {
-                    node == witness && card.has_own_memory() && card.identity == other.identity
-                })
-        });
+        let can_restore = other
+            .edition
+            .quorum()
+            .is_in_every_majority(self.me.id, |witness| {
+                let mut cards = self.lineage.cards();
+                other.left_behind.contains(&witness)
+                    || cards.any(|(node, card)| {
+                        node == witness && card.has_own_memory() && card.identity == other.identity
+                    })
+            });
         match other.youth.forming {
             Forming::Over => other.admits || (can_restore && other.has_own_memory()),
             Forming::FromNothing => !own.requires_founding,
@@ -57,7 +60,9 @@ impl IdentityHandler<'_> {
         let has_seat = self.coordinator.is_some() || edition.names(self.me.id);
         let keeps_its_place = match (is_witness, self.rotation.rules()) {
             (true, _) => !identity.is_ordered(),
-            (false, Some(_)) => !has_seat && !self.me.gate.is_barred() && edition.number >= self.config.edition,
+            (false, Some(_)) => {
+                !has_seat && !self.me.gate.is_barred() && edition.number >= self.config.edition
+            }
             (false, None) => !self.me.is_named_in(&identity),
         };
         if own.memory == Memory::Superseded {

@@ -64,7 +64,8 @@ impl IdentityHandler<'_> {
 
     /// Whether this empty witness takes the identity of the `other` card, because two were drawn for one new fleet.
     fn gives_up_draw(&self, own: &Card, (from, other): (NodeId, &Card)) -> bool {
-        let is_rival = other.youth.forming != Forming::Over && self.config.is_witness(from) && from != self.me.id;
+        let is_rival =
+            other.youth.forming != Forming::Over && self.config.is_witness(from) && from != self.me.id;
         let is_better = other.has_own_memory() || own.is_outranked_by(other);
         own.youth.forming == Forming::FromNothing && own.memory == Memory::OfMember && is_rival && is_better
     }
@@ -139,15 +140,18 @@ impl IdentityHandler<'_> {
         let prevails = own.majority > Majority::Absent
             && !self.yields_to(&own, (from, other))
             && !self.me.gate.is_barred();
-        let may_pass = self.awaits_renaming(other) || (own.youth.is_provisional && other.memory == Memory::OfMember);
+        let may_pass =
+            self.awaits_renaming(other) || (own.youth.is_provisional && other.memory == Memory::OfMember);
         let found = (own.is_stranger(other) && !may_pass).then(|| stranger(from, other));
         let Some(peer) = self.lineage.peers.get_mut(&from) else {
             return;
         };
         // Another process of the same name may be of this fleet, and must not make people hear of the stranger again.
-        if found.is_none() && peer.reported.is_some_and(|(process, at)| {
-            process != other.process && now.since(at) < self.config.suspicion
-        }) {
+        if found.is_none()
+            && peer.reported.is_some_and(|(process, at)| {
+                process != other.process && now.since(at) < self.config.suspicion
+            })
+        {
             peer.stranger = None;
             return;
         }

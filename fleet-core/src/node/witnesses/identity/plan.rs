@@ -86,7 +86,10 @@ pub(super) fn found_with_servers(
     let Some(former) = former.map(|former| (*former).clone()) else {
         return found(&cards, first, None, new);
     };
-    if let Some((node, _)) = cards.iter().find(|(_, card)| card.memory == Memory::OfWitness || card.admits) {
+    if let Some((node, _)) = cards
+        .iter()
+        .find(|(_, card)| card.memory == Memory::OfWitness || card.admits)
+    {
         return Err(Obstacle::ForGood(format!(
             "the fleet exists already, and {node} is part of it"
         )));

@@ -206,7 +206,8 @@ impl Part for Lineage {
     }
 
     fn recover(&mut self, entries: &mut Vec<Entry>) {
-        let is_own = |entry: &mut Entry| matches!(entry, Entry::Fleet(_) | Entry::Youth(_) | Entry::Superseded);
+        let is_own =
+            |entry: &mut Entry| matches!(entry, Entry::Fleet(_) | Entry::Youth(_) | Entry::Superseded);
         for entry in entries.extract_if(.., is_own) {
             match entry {
                 Entry::Fleet(identity) => self.identity = Some(*identity),

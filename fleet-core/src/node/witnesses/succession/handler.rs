@@ -33,12 +33,7 @@ pub(crate) struct SuccessionHandler<'a> {
 
 impl SuccessionHandler<'_> {
     /// Handles a message, and returns an edition to go by.
-    pub(crate) fn receive(
-        &mut self,
-        now: Time,
-        from: NodeId,
-        message: SuccessionMessage,
-    ) -> Option<Edition> {
+    pub(crate) fn receive(&mut self, now: Time, from: NodeId, message: SuccessionMessage) -> Option<Edition> {
         let is_believed = self.rotation.rules()?.allows(from) || self.config.is_witness(from);
         self.rotation.is_asked |= self.config.is_witness(from);
         match message {

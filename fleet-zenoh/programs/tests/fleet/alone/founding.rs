@@ -160,3 +160,48 @@ fn a_first_witness_that_never_starts_is_replaced() {
     site.ctl(&["submit"], TASKS);
     site.until_status("all is done", |status| status["tasks"]["done"] == 4);
 }
+
+#[test]
+fn two_empty_witnesses_begin_no_second_fleet_although_founding_is_not_required() {
+    let site = Site::new("alone-unfounded", 3, false, "");
+    let _laptop = site.start_laptop(&[]);
+    let running = [1, 2, 3].map(|k| site.start_robot(k));
+    site.until_status("all robots take part", |status| answers::alive(status) == 3);
+    site.ctl(&["halt", "--all", "--lock", "--why", "a spill"], "");
+    site.ctl(&["submit"], TASKS);
+    until_ok("the witness that keeps its folder has the halt", || {
+        let journal = fs::read(site.folder.join("data/r3.journal")).unwrap();
+        let has_it = journal.windows(7).any(|it| it == b"a spill");
+        has_it.then_some(()).ok_or("r3 lacks it")
+    });
+    drop(running);
+    [1, 2].into_iter().for_each(|k| replace_disk(&site, k, None));
+    let _empty = [1, 2].map(|k| site.start_robot(k));
+    site.until_says("r1", "its data folder is empty, so it waits for r3");
+
+    let _third = site.start_robot(3);
+    site.until_says("r1", "fleetctl recover");
+    site.ctl(&["recover", "--from", "r3"], "");
+    site.until_status("the fleet has its halt and its robots", |status| {
+        answers::alive(status) == 3 && status["halts"][0]["why"] == "a spill"
+    });
+    let logs = Vec::from_iter((1..=3).map(|k| site.file(&format!("r{k}"), "jsonl")));
+    assert!(log::judge(&log::read(&logs).unwrap()).begun.is_empty());
+}
+
+#[test]
+fn a_robot_is_retired_from_the_laptop() {
+    let site = Site::new("alone-retired", 4, false, FOUNDED);
+    let mut running = found(&site, &[1, 2, 3, 4]);
+    running.remove(&4);
+    site.until_status("it is lost", |status| answers::alive(status) == 3);
+    running.remove(&0);
+    let _laptop = site.start_laptop(&[]);
+    site.until_status("a laptop that has never heard it misses it", |status| {
+        status["robots"][3]["robot"] == "r4"
+    });
+    site.ctl(&["retire", "r4"], "");
+    site.until_status("it is gone", |status| {
+        status["robots"].as_array().map(Vec::len) == Some(3)
+    });
+}

@@ -75,10 +75,13 @@ fn the_page_and_http_of_a_laptop_show_the_fleet_and_take_orders() {
     assert_eq!(view["robots"].as_array().map(Vec::len), Some(3), "{view}");
     api("orders/halt", json!({ "all": true }));
     site.until_says("r3", "stops, as people ordered");
-    for (order, input) in [(&["estimate", "-"][..], TASK), (&["retire", "r3"], "")] {
-        until_ok("an order that needs a vote is refused for good", || {
+    for (order, input, words) in [
+        (&["estimate", "-"][..], TASK, "with a vote"),
+        (&["retire", "r3"], "", "r3 still reports"),
+    ] {
+        until_ok("the order is refused for good", || {
             let output = fed(site.command("fleetctl", "anna").args(order), input);
-            let is_refused = output.status.code() == Some(1) && err(&output).contains("with a vote");
+            let is_refused = output.status.code() == Some(1) && err(&output).contains(words);
             is_refused.then_some(()).ok_or_else(|| err(&output))
         });
     }
