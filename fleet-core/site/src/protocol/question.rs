@@ -101,7 +101,7 @@ pub enum Verb {
     ConfirmPose,
     /// Asks which robot would do a task, and when it would end.
     Estimate,
-    /// Founds a fleet without servers.
+    /// Founds a fleet.
     Found,
     /// Recovers a fleet without servers that has lost its majority.
     Recover,

@@ -153,7 +153,7 @@ impl Table<'_> {
         self.order::<typed::Retire>(Verb::Retire, "Retire a robot that was taken off the floor");
         self.order::<typed::Charge>(Verb::Charge, "Send robots to charge");
         self.order::<typed::ConfirmPose>(Verb::ConfirmPose, "Say that doubted poses are right");
-        self.order::<typed::Found>(Verb::Found, "Found a fleet without servers");
+        self.order::<typed::Found>(Verb::Found, "Found a fleet");
         self.order::<typed::Recover>(
             Verb::Recover,
             "Recover a fleet without servers that has lost its majority",
