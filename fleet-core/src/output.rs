@@ -416,7 +416,7 @@ pub enum Outside {
     )]
     NotFounded,
     /// The journal of this witness is empty, and these witnesses do not answer. One of them may remember a fleet.
-    #[error("its data folder is empty, so it waits for {}: a new fleet begins when all witnesses run, or when a person founds it", nodes(.0))]
+    #[error("its data folder is empty, so it waits for {}: start all witnesses. Only if the site is new, you can found it without them", nodes(.0))]
     Unanswered(Vec<NodeId>),
     /// Most witnesses have lost their journals. This other one has kept its journal, but may have missed orders and tasks.
     #[error(

@@ -78,7 +78,9 @@ pub struct Youth {
     pub(crate) forming: Forming,
     /// Whether the identity gives way to one that a robot remembers. That ends when a robot has joined.
     pub(crate) is_provisional: bool,
-    /// The tag of the provisional identity that has given way to this one.
+    /// Whether a person has trusted this journal, and the robots may have a later identity of the same fleet.
+    pub(crate) is_restored: bool,
+    /// The tag of an identity that has given way to this one before its fleet had worked.
     pub(crate) former: Option<Tag>,
 }
 

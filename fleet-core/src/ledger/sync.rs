@@ -120,6 +120,8 @@ impl Witness {
                     .for_each(|ruling| ruling.drop_vote(witness));
             }
         }
+        // The fleet has worked, so a first witness that gets a seat again must learn as any other does.
+        self.founders.clear();
         self.rules.panel = quorum;
         self.peers.change(self.me, &self.rules, now, self.is_current());
         self.contests.values_mut().for_each(|contest| contest.clear());

@@ -3,11 +3,12 @@
 use crate::config::Config;
 use crate::invalid::{Invalid, Problem, positive};
 
-/// Bytes of the frames that idle nodes send with each heartbeat.
-const HEARTBEAT: f64 = 66.0;
-const ANSWER: f64 = 18.0;
-const DIGEST: f64 = 45.0;
-const SIGN: f64 = 34.0;
+/// Bytes of the frames that idle nodes send with each heartbeat. Each begins with the tag of its fleet.
+const TAG: f64 = 7.0;
+const HEARTBEAT: f64 = TAG + 66.0;
+const ANSWER: f64 = TAG + 18.0;
+const DIGEST: f64 = TAG + 45.0;
+const SIGN: f64 = TAG + 34.0;
 
 impl Config {
     /// Returns how many bits a second an idle fleet of this many `robots` sends at least, without the headers of its transport.

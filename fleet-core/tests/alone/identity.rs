@@ -281,30 +281,31 @@ fn two_repaired_witnesses_start_no_second_fleet_if_it_must_be_founded() {
 
 #[test]
 fn of_two_fleets_that_meet_the_younger_one_stops_and_both_name_what_it_holds() {
-    let mut fleet = Fleet::new().with_robots(5);
-    replace(&mut fleet, [1, 2]);
-    (3..=5).for_each(|k| fleet.kill(k));
-    for k in [1, 2] {
+    let mut fleet = Fleet::new().with_robots(6);
+    replace(&mut fleet, 1..=3);
+    (4..=6).for_each(|k| fleet.kill(k));
+    for k in 1..=3 {
         fleet.wipe(k);
         fleet.start(k);
     }
+    fleet.run(5);
     halt_site(&mut fleet, 1);
     (1..=2).for_each(|number| drop(fleet.order(1, &submit(task(number)))));
     fleet.start(LAPTOP);
     fleet.run(10);
     // The older fleet has no majority at first.
-    for k in 3..=5 {
+    for k in 4..=6 {
         fleet.start(k);
         fleet.run(10);
     }
-    assert!(is_of_other_fleet(&mut fleet, 1) && is_of_other_fleet(&mut fleet, 2));
+    assert!((1..=3).all(|k| is_of_other_fleet(&mut fleet, k)));
     assert_eq!(
         (fleet.node(1).records().count(), fleet.node(1).halts().len()),
         (2, 1)
     );
-    for k in [3, LAPTOP] {
+    for k in [4, LAPTOP] {
         let strangers = Vec::from_iter(fleet.node(k).strangers().map(|it| (it.node, it.tasks, it.halts)));
-        assert_eq!(strangers, [(id(1), 2, 1), (id(2), 2, 1)]);
+        assert_eq!(strangers, [1, 2, 3].map(|k| (id(k), 2, 1)));
     }
     assert!(fleet.does_task(LAPTOP, 3));
 }

@@ -120,7 +120,7 @@ fn idle_nodes_do_not_repeat_their_settings() {
         fleet.run(100);
         let mut kinds = std::collections::BTreeMap::<u8, (usize, usize)>::new();
         for (_, sent) in &fleet.sent {
-            let (frames, bytes) = kinds.entry(sent.frame[1]).or_default();
+            let (frames, bytes) = kinds.entry(sent.frame[8]).or_default();
             (*frames, *bytes) = (*frames + 1, *bytes + sent.frame.len());
         }
         let bytes: usize = kinds.values().map(|(_, bytes)| bytes).sum();

@@ -172,7 +172,7 @@ impl Fleet {
     /// Starts this many robots, and lets them find each other.
     pub(super) fn with_robots(mut self, robots: u128) -> Self {
         (1..=robots).for_each(|k| self.start(k));
-        self.run(15);
+        self.run(self.config.suspicion.as_secs() + 15);
         self
     }
 

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use fleet_core::halt::{Halt, Resume};
+use fleet_core::ledger::Entry;
 use fleet_core::orders::{Command, Order};
 use fleet_core::sim::{Arrivals, Breakdown, Invariants, Mishap, Sim, Trouble};
 use fleet_core::{
@@ -204,9 +205,12 @@ fn only_allowed_robots_become_witnesses_or_are_believed() {
     fleet.kill(1);
     fleet.run(50);
     assert_eq!(fleet.witnesses(4), [2, 3, 5]);
-    let is_edition = |frame: &[u8]| frame.starts_with(&[wire::VERSION, 81, 2]);
+    let is_edition = |frame: &[u8]| frame[7..].starts_with(&[wire::VERSION, 81, 2]); // after the tag
     let told = fleet.sent.iter().rev().find(|(_, sent)| is_edition(&sent.frame));
     let frame = told.unwrap().1.frame.clone();
+    let (_, mut identity) = fleet.folder(4);
+    identity.retain(|entry| matches!(Entry::decode(entry), Ok(Entry::Fleet(_))));
+    fleet.set_folder(7, (0, identity));
     fleet.start(7);
     for (from, edition) in [(4, 1), (6, 3)] {
         fleet
@@ -282,7 +286,10 @@ fn a_successor_that_loses_its_journal_before_it_has_learnt_needs_all_others_and_
 
 #[test]
 fn a_witness_that_waits_for_its_memory_does_not_wake_ever_more_often() {
-    let mut fleet = Fleet::new().with_robots(1);
+    let mut fleet = Fleet::new();
+    (1..=3).for_each(|k| fleet.start(k));
+    fleet.ask(1, |node, _| node.takes_part().then_some(())).unwrap();
+    (2..=3).for_each(|k| fleet.kill(k));
     let (mut now, node) = (fleet.now, fleet.node(1));
     for _ in 0..5_000 {
         now = now + Duration::from_micros(9_973);
@@ -428,7 +435,7 @@ fn robots_that_follow_changes_say_nothing_of_that_to_witnesses_that_do_not() {
 }
 
 #[test]
-fn first_witnesses_that_come_back_wiped_and_out_of_reach_give_way_when_they_meet_the_fleet() {
+fn first_witnesses_that_come_back_wiped_and_out_of_reach_stop_when_they_meet_the_fleet() {
     let mut fleet = Fleet::new().with_robots(6);
     for k in 1..=3 {
         fleet.kill(k);
@@ -442,6 +449,12 @@ fn first_witnesses_that_come_back_wiped_and_out_of_reach_give_way_when_they_meet
     fleet.run(20);
     assert_eq!(fleet.witnesses(1), [1, 2, 3]);
     fleet.is_linked = Box::new(|_, _| true);
+    fleet.run(10);
+    assert!((1..=6).all(|k| fleet.node(k).takes_part() == (k > 3)));
+    for k in 1..=3 {
+        fleet.wipe(k);
+        fleet.start(k);
+    }
     fleet.run(10);
     assert!((1..=3).all(|k| fleet.witnesses(k) == [4, 5, 6]));
 }

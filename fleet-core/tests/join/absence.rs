@@ -69,7 +69,7 @@ fn a_witness_does_not_count_itself_among_those_that_let_it_in() {
     site.kill(2);
     site.run(10.0);
     let next = Node::coordinator(config.clone(), CHIEF, 5).unwrap();
-    let next = site.start(next.joining(77));
+    let next = site.start(next.with_memory(&site.journals[&0]).unwrap().joining(77));
     let took = site.wait(15.0, |site| site.is_inside(next));
     assert!(took >= config.suspicion.as_secs_f64(), "{took}");
 }

@@ -96,6 +96,25 @@ fn a_fleet_begins_only_when_all_its_witnesses_answer() {
 }
 
 #[test]
+fn two_identities_that_were_drawn_for_one_new_fleet_become_one() {
+    let (config, mut site) = (config(3), Site::new());
+    (0..3).for_each(|seat| _ = start_witness(&mut site, &config, seat, Vec::new()));
+    // The first one draws unheard, and an empty duplicate of it lets the others begin with another identity.
+    site.run(2.5);
+    site.cut(0, true);
+    site.run(1.0);
+    let drawn = stop(&mut site, 0);
+    let empty = start_witness(&mut site, &config, 0, Vec::new());
+    site.wait(10.0, |site| site.is_inside(1));
+    site.kill(empty);
+    let first = start_witness(&mut site, &config, 0, drawn);
+    let robot = start_robot(&mut site, &config, 1, Vec::new());
+    site.submit(1, 7, 0.0, 1);
+    site.wait(60.0, |site| [first, 1, 2].iter().all(|it| site.is_ready(*it)));
+    site.wait(30.0, |site| site.at_work(robot) == Some(task_id(7)));
+}
+
+#[test]
 fn a_person_founds_a_fleet_with_most_of_its_servers() {
     for (started, requires_founding) in [(2, false), (3, true)] {
         let (config, mut site) = (config(3), Site::new());
@@ -151,7 +170,9 @@ fn a_site_whose_servers_are_all_empty_keeps_its_robots_when_a_person_founds_it_a
     let config = config(3);
     let mut site = Site::of(&config, 1);
     (0..3).for_each(|place| site.kill(place));
-    let empty = [0, 1, 2].map(|seat| start_witness(&mut site, &config, seat, Vec::new()));
+    // Their restart counts begin again, and the robot knows better.
+    let first_start = |seat: usize| Node::coordinator(config.clone(), config.witnesses[seat], 1).unwrap();
+    let empty = [0, 1, 2].map(|seat| site.start(first_start(seat).joining(70 + seat as u64)));
     site.run(60.0);
     let remembered = Outside::Remembered(robot(1, 0.0).id().node());
     assert!(
@@ -189,6 +210,47 @@ fn the_only_witness_that_has_lost_its_folder_takes_the_identity_of_its_robots() 
     }
     site.kill(new);
     assert_works(&mut site, witness, old, 7);
+}
+
+#[test]
+fn a_stray_robot_gives_its_identity_neither_to_a_restored_site_nor_to_one_with_more_robots() {
+    let config = config(1);
+    let mut other = Site::new();
+    other.run(1.0);
+    start_witness(&mut other, &config, 0, Vec::new());
+    let stray = start_robot(&mut other, &config, 9, Vec::new());
+    other.run(20.0);
+    let of_stray = stop(&mut other, stray);
+    for is_restored in [true, false] {
+        let mut site = Site::of(&config, 2);
+        let before = identity(&mut site, 0);
+        let [backup, first, second] = [0, 1, 2].map(|place| stop(&mut site, place));
+        let witness = site.start(match is_restored {
+            true => witness(&site, &config, 0, backup).trusted(),
+            false => witness(&site, &config, 0, Vec::new()),
+        });
+        let stray = start_robot(&mut site, &config, 9, of_stray.clone());
+        site.run(2.0);
+        let own = [(1, first), (2, second)].map(|(k, journal)| start_robot(&mut site, &config, k, journal));
+        site.run(60.0);
+        assert_eq!(identity(&mut site, witness), before);
+        assert!(is_of_other_fleet(&mut site, stray) && own.iter().all(|place| site.is_inside(*place)));
+    }
+}
+
+#[test]
+fn a_backup_from_before_a_new_founding_keeps_the_robots() {
+    let config = config(3);
+    let mut site = Site::of(&config, 1);
+    let [backup, ..] = [0, 1, 2].map(|place| stop(&mut site, place));
+    let empty = [0, 1, 2].map(|seat| start_witness(&mut site, &config, seat, Vec::new()));
+    assert_eq!(give(&mut site, &empty, Command::Found).refusal, None);
+    site.run(20.0);
+    empty.into_iter().for_each(|place| site.kill(place));
+    let restored = site.start(witness(&site, &config, 0, backup).trusted());
+    (1..3).for_each(|seat| _ = start_witness(&mut site, &config, seat, Vec::new()));
+    site.run(60.0);
+    assert!(site.is_ready(restored) && site.node(restored).members().any(|it| it.is_alive()));
 }
 
 #[test]

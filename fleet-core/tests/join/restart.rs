@@ -44,5 +44,13 @@ fn a_robot_that_leaves_and_comes_back_has_a_new_restart_count_in_its_journal() {
     site.run(10.0); // it leaves to take over the lease of its fleet
     assert_eq!(site.node(place).config().lease, fleet.lease);
     assert_eq!(site.node(place).boot(), 2);
-    assert_eq!(site.journals.get(&place), Some(&vec![Entry::Started(2).encode()]));
+    let journal = Vec::from_iter(
+        site.journals[&place]
+            .iter()
+            .map(|entry| Entry::decode(entry).unwrap()),
+    );
+    assert!(
+        matches!(journal[..], [Entry::Fleet(_), Entry::Started(2)]),
+        "{journal:?}"
+    );
 }

@@ -108,8 +108,10 @@ impl Site {
             let node = Node::coordinator(config.clone(), *id, 1).unwrap();
             site.start(node.joining(900 + k as u64));
         }
-        // They listen for robots that remember a fleet, and then wait for leases, since they cannot know that they are new.
-        site.run((config.suspicion + config.lease.guard()).as_secs_f64() + 3.0);
+        if config.witnesses.len() > 1 {
+            site.run(config.suspicion.as_secs_f64()); // they listen for robots that remember a fleet
+        }
+        site.run(config.lease.guard().as_secs_f64() + 3.0); // they cannot know that they are new
         for k in 1..=robots {
             let node = Node::robot(config.clone(), robot(k, 10.0 * (k - 1) as f64), 1).unwrap();
             site.start(node.joining(k as u64));

@@ -279,11 +279,20 @@ impl Gate {
         self.answers.clear();
     }
 
-    /// A witness is there, but may not let robots join yet. A robot gives it time.
-    pub(crate) fn wait_for_witness(&mut self, me: NodeId, now: Time, config: &Config) {
+    /// A witness is there, but may not let robots join yet. A robot gives it time, and returns whether it does.
+    fn wait_for_witness(&mut self, me: NodeId, now: Time, config: &Config) -> bool {
         let begun = self.begun.unwrap_or(now);
-        if !config.is_witness(me) && !self.inside && now < begun + patience(config) * WITNESSES {
+        let waits = !config.is_witness(me) && !self.inside && now < begun + patience(config) * WITNESSES;
+        if waits {
             self.calm = Some(now);
+        }
+        waits
+    }
+
+    /// The same for a robot without an identity. The witness would drop its introductions, which can fill a slow link.
+    pub(crate) fn wait_for_identity(&mut self, me: NodeId, now: Time, config: &Config) {
+        if self.wait_for_witness(me, now, config) {
+            self.next = now + config.suspicion;
         }
     }
 

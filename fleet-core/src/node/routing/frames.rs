@@ -111,7 +111,8 @@ impl Node {
         if passage != Passage::Stranger {
             // Until a witness has its memory, the robots of a fleet that it has forgotten may still be on their way.
             if matches!(message, Message::Heartbeat(_)) && from != self.me.id && !self.lacks_memory() {
-                self.parts.lineage.confirm(&mut self.out);
+                let is_halted = || !self.parts.halts.list(self.coordinator.as_ref()).is_empty();
+                self.parts.lineage.confirm(is_halted, &mut self.out);
             }
             self.with(now, travel, |node, cx| {
                 node.handle_with_results(from, message, results, cx)

@@ -31,8 +31,9 @@ impl Node {
                     self.identity().review_youth(now);
                     self.identity().note_stranger(from, &card, now);
                 }
-                if had.is_none() && (self.config.is_witness(from) || self.me.gate.is_newcomer()) {
-                    self.me.gate.wait_for_witness(self.me.id, now, &self.config);
+                let is_own_witness = self.config.is_witness(from) || self.me.gate.is_newcomer();
+                if is_own_witness && self.parts.lineage.tag().is_none() {
+                    self.me.gate.wait_for_identity(self.me.id, now, &self.config);
                 }
                 if asks {
                     self.identity().send_card(Destination::Node(from), false, now);
@@ -161,8 +162,10 @@ impl Node {
         let recovery = (is_founder && identity.recoveries > 0).then_some(identity.draw);
         self.out.store(Entry::Unseated);
         self.parts.lineage.keep(identity, &mut self.out);
-        self.begin_under(edition, is_founder, now);
+        // A fleet that has had robots may have granted leases, and the robots know tasks and earlier starts of its witnesses.
+        self.begin_under(edition, is_founder && recovery.is_none(), now);
         if let Some(draw) = recovery {
+            self.parts.lineage.begin_empty(&mut self.out);
             self.halt_for_recovery(draw, now, travel);
         }
     }

@@ -69,7 +69,7 @@ impl Roster {
     pub(crate) fn follow(&mut self, store: &Store, is_listening: bool, cx: &Context<'_>) {
         self.since = is_listening.then(|| self.since.unwrap_or(cx.now.time));
         let Some(document) = store.get(ROSTER) else {
-            self.lines.get_or_insert_default().clear();
+            (self.stamp, self.lines) = (Stamp::default(), Some(SortedMap::new()));
             return self.stand_ins.clear();
         };
         if core::mem::replace(&mut self.stamp, document.stamp) == document.stamp {

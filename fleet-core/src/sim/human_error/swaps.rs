@@ -23,7 +23,7 @@ const RESCUE: &str = "rescue, a person empties the folder of a robot that missed
 
 fn foreign_identity() -> Identity {
     // The other site is the older one, so it would win if age decided.
-    Identity::new(u64::MAX, UtcTime::from_secs(-30 * 86_400))
+    Identity::new(u64::MAX - 1, UtcTime::from_secs(-30 * 86_400))
 }
 
 impl Sim {

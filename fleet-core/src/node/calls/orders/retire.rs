@@ -10,6 +10,9 @@ use crate::record::TaskRecord;
 use crate::store::ROSTER;
 use crate::waiting::Waiting;
 
+/// The command has begun, and goes on when a majority has stored its first step. [`Stage::Waiting`] would say that it is complete.
+const NOT_STORED: Hitch = Hitch::Later(Stage::Hindered);
+
 /// Retires `robot`, and frees what it holds. If an earlier try of the same order `may_have_run`, the order counts as its cause.
 pub(super) fn retire(
     robot: RobotId,
@@ -22,14 +25,14 @@ pub(super) fn retire(
     check_work(robot, turn)?;
     if !is_listed {
         store(robot, turn)?;
-        return Err(Hitch::Later(Stage::Waiting));
+        return Err(NOT_STORED);
     }
     // This is refused if the robot holds no resource.
     let _ = turn.free_resources(robot, None);
     if holds_floor(robot, turn) {
         return Err(match turn.order_floor(FloorOrder::Remove(robot)) {
             Err(FloorError::MayMove) => Hitch::Hindered(Refusal::MayMove(robot)),
-            _ => Hitch::Later(Stage::Waiting),
+            _ => NOT_STORED,
         });
     }
     effect.outcome.robots.extend(may_have_run.then_some(robot));

@@ -4,13 +4,14 @@ use alloc::vec::Vec;
 
 use super::IdentityHandler;
 use super::card::{Card, Kinship, Memory};
+use crate::coordinator::Coordinator;
 use crate::identity::{Forming, Identity, Youth};
 use crate::ids::NodeId;
 use crate::output::Outside;
 use crate::time::Time;
 use crate::transport::Destination;
 
-/// The recent cards of the listed witnesses, by ascending id, and the witnesses that have sent none.
+/// The recent cards of the listed witnesses, and the witnesses that have sent none.
 struct RollCall<'a> {
     present: Vec<(NodeId, &'a Card)>,
     missing: Vec<NodeId>,
@@ -99,7 +100,8 @@ impl IdentityHandler<'_> {
     /// Whether this witness needs the cards of the other witnesses, because its identity is missing or is still young.
     pub(super) fn needs_roll_call(&self) -> bool {
         let lineage = &*self.lineage;
-        let may_rename = lineage.youth.is_provisional && self.robots_with_past().next().is_some();
+        let may_rename = (lineage.youth.is_provisional || lineage.youth.is_restored)
+            && self.robots_with_past().next().is_some();
         let is_young = lineage.identity.is_none() || lineage.youth.forming != Forming::Over || may_rename;
         is_young && self.config.is_witness(self.me.id) && !lineage.is_superseded
     }
@@ -109,11 +111,23 @@ impl IdentityHandler<'_> {
         if !self.needs_roll_call() {
             return;
         }
-        let since = *self.lineage.listens_since.get_or_insert(now);
         let own = self.card(now);
+        // The lowest id draws. Where that witness does not hear all others, each later one gets its turn after a while.
+        let turn = self
+            .config
+            .quorum()
+            .all()
+            .iter()
+            .filter(|it| **it < self.me.id)
+            .count() as u32;
+        if turn > 0 && !self.roll_call(&own, now).missing.is_empty() {
+            self.lineage.listens_since = None;
+        }
+        let since = *self.lineage.listens_since.get_or_insert(now);
+        let has_listened = now.since(since) >= self.config.suspicion * (1 + turn);
         let call = self.roll_call(&own, now);
         let next = match own.identity {
-            None => self.draw_identity(&own, &call, now.since(since) >= self.config.suspicion, now),
+            None => self.draw_identity(&own, &call, has_listened, now),
             Some(_) => self.identity_of_robots(&own, &call),
         };
         let has_majority = self.config.quorum().is_majority(|witness| {
@@ -163,26 +177,43 @@ impl IdentityHandler<'_> {
             && (is_alone || (has_listened && self.node_with_past().is_none()));
         identity.newcomers.push((self.me.id, self.me.number()));
         (youth.forming, youth.is_provisional) = (Forming::FromNothing, is_alone);
-        (is_new && call.first(|_| true) == Some(self.me.id)).then_some((identity, youth))
+        is_new.then_some((identity, youth))
     }
 
-    /// Returns the identity that a robot remembers, if it replaces a provisional one.
+    /// Returns the identity that most robots remember, if it replaces a provisional or a restored one.
     ///
     /// All witnesses must have that one. Otherwise this witness may just have been given the folder of another fleet.
     fn identity_of_robots(&self, own: &Card, call: &RollCall<'_>) -> Option<(Identity, Youth)> {
-        let shares = |card: &Card| card.youth.is_provisional && card.identity == own.identity;
+        let is_open = |card: &Card| card.youth.is_provisional || card.youth.is_restored;
+        let shares = |card: &Card| is_open(card) && card.identity == own.identity;
         if !call.are_all(|card| shares(card) || card.identity.is_none())
             || call.first(shares) != Some(self.me.id)
         {
             return None;
         }
-        let is_other = |card: &Card| matches!(own.kinship(card), Kinship::Foreign | Kinship::Behind);
-        let (_, card) = self.robots_with_past().find(|(_, card)| is_other(card))?;
+        let others = self
+            .robots_with_past()
+            .filter(|(_, card)| match own.kinship(card) {
+                Kinship::Foreign => own.youth.is_provisional,
+                kinship => kinship == Kinship::Behind,
+            });
+        let remembered = Vec::from_iter(others.filter_map(|(_, card)| card.identity.as_ref()));
+        let votes = |identity: &Identity| remembered.iter().filter(|it| **it == identity).count();
+        let identity = *remembered.iter().max_by_key(|identity| votes(identity))?;
+        // The only witness acts on the first robot that it hears, which may be a stray one. So more robots can outvote that.
+        let was_renamed = own.youth.is_provisional && own.youth.former.is_some();
+        if was_renamed && votes(identity) <= self.coordinator.map_or(0, Coordinator::robots).max(1) {
+            return None;
+        }
         let youth = Youth {
-            is_provisional: false,
-            former: self.lineage.tag(),
+            is_provisional: own.youth.is_provisional && call.present.len() == 1,
+            former: if was_renamed {
+                own.youth.former
+            } else {
+                self.lineage.tag()
+            },
             ..own.youth
         };
-        Some((card.identity.clone()?, youth))
+        Some((identity.clone(), youth))
     }
 }

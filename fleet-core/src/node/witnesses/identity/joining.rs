@@ -43,7 +43,7 @@ impl IdentityHandler<'_> {
             });
         match other.youth.forming {
             Forming::Over => other.admits || (can_restore && other.has_own_memory()),
-            Forming::FromNothing => !own.requires_founding,
+            Forming::FromNothing => identity.is_ordered() || !own.requires_founding,
             Forming::FromMemory => true,
         }
     }

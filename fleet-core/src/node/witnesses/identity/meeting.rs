@@ -41,6 +41,10 @@ impl IdentityHandler<'_> {
         self.me.is_observer || (is_empty && is_young)
     }
 
+    const fn is_among_servers(&self) -> bool {
+        self.rotation.rules().is_none()
+    }
+
     /// Whether the witnesses with the `other` card will take the identity of this robot when they see its card.
     fn awaits_renaming(&self, other: &Card) -> bool {
         other.youth.is_provisional && self.coordinator.is_none()
@@ -64,10 +68,12 @@ impl IdentityHandler<'_> {
 
     /// Whether this empty witness takes the identity of the `other` card, because two were drawn for one new fleet.
     fn gives_up_draw(&self, own: &Card, (from, other): (NodeId, &Card)) -> bool {
-        let is_rival =
-            other.youth.forming != Forming::Over && self.config.is_witness(from) && from != self.me.id;
-        let is_better = other.has_own_memory() || own.is_outranked_by(other);
-        own.youth.forming == Forming::FromNothing && own.memory == Memory::OfMember && is_rival && is_better
+        let is_blank = own.youth.forming == Forming::FromNothing
+            && own.memory == Memory::OfMember
+            && !self.lineage.is_ordered();
+        let is_older = other.youth.forming != Forming::Over && own.is_outranked_by(other);
+        let works = other.has_own_memory() && other.majority == Majority::Working;
+        is_blank && self.config.is_witness(from) && from != self.me.id && (is_older || works)
     }
 
     /// Why the node must not take part, if its identity is the cause.
@@ -99,18 +105,36 @@ impl IdentityHandler<'_> {
             Some(_) => other.edition.clone(),
             None => self.config.witness_set(),
         };
-        let is_beaten = || self.yields_to(&own, (from, other)) || self.gives_up_draw(&own, (from, other));
         match own.kinship(other) {
             Kinship::Behind if other.has_renamed(&own) => {
                 self.inherit_youth(other);
                 self.lineage.keep(identity, self.out);
                 None
             }
+            // Servers that work have not been replaced, whatever a person has founded elsewhere with one of their robots.
+            Kinship::Behind
+                if self.is_among_servers() && own.identity.is_some() && own.majority > Majority::Absent =>
+            {
+                None
+            }
             Kinship::Behind if self.may_follow(&own, (from, other), &identity) => {
                 self.inherit_youth(other);
                 self.follow_identity(&own, identity, edition)
             }
-            Kinship::Foreign if is_beaten() && self.has_nothing_to_lose(&own) => {
+            // It has promised nothing yet, and keeps the tasks and halts that it was given meanwhile.
+            Kinship::Foreign if self.gives_up_draw(&own, (from, other)) => {
+                let former = self.lineage.tag();
+                self.lineage.set_youth(
+                    Youth {
+                        former,
+                        ..other.youth
+                    },
+                    self.out,
+                );
+                self.lineage.keep(identity, self.out);
+                self.rotation.rules().map(|_| Transition::Edition(edition))
+            }
+            Kinship::Foreign if self.yields_to(&own, (from, other)) && self.has_nothing_to_lose(&own) => {
                 self.inherit_youth(other);
                 Some(Transition::Begin(identity, edition))
             }
@@ -142,7 +166,13 @@ impl IdentityHandler<'_> {
             && !self.me.gate.is_barred();
         let may_pass =
             self.awaits_renaming(other) || (own.youth.is_provisional && other.memory == Memory::OfMember);
-        let found = (own.is_stranger(other) && !may_pass).then(|| stranger(from, other));
+        // The servers may be back on their old folders after a person has founded the fleet again.
+        let is_later = self.is_among_servers()
+            && own.has_own_memory()
+            && own.identity.is_some()
+            && !own.youth.is_restored
+            && own.kinship(other) == Kinship::Behind;
+        let found = ((own.is_stranger(other) || is_later) && !may_pass).then(|| stranger(from, other));
         let Some(peer) = self.lineage.peers.get_mut(&from) else {
             return;
         };
@@ -185,12 +215,17 @@ impl IdentityHandler<'_> {
         Some(outside)
     }
 
+    /// Whether this robot waits at the gate, and has heard a witness whose identity it may not take yet.
+    fn awaits_admission(&self) -> bool {
+        self.lineage.identity.is_none() && !self.me.takes_part() && self.lineage.cards().next().is_some()
+    }
+
     /// Ends a look at the peers, and asks for the cards that this node needs.
     pub(crate) fn end_look(&mut self, now: Time) {
         let (is_barred, needs_roll_call) = (self.me.gate.is_barred(), self.needs_roll_call());
         if is_barred {
             self.ask_for_cards(now);
-        } else if needs_roll_call {
+        } else if needs_roll_call || self.awaits_admission() {
             self.ask_witnesses(now);
         }
         if is_barred || needs_roll_call || !self.lineage.peers.is_empty() {

@@ -133,21 +133,36 @@ impl Lineage {
         }
     }
 
+    /// A person wants the fleet to go on although none of its witnesses has a memory.
+    pub(crate) fn begin_empty(&mut self, out: &mut Outbox) {
+        let youth = Youth {
+            forming: Forming::FromNothing,
+            ..Youth::default()
+        };
+        self.set_youth(youth, out);
+        self.look_soon();
+    }
+
     /// A person wants the fleet to go on from this witness's memory, whatever the others have lost.
     pub(crate) fn trust(&mut self, out: &mut Outbox) {
         let youth = Youth {
             forming: Forming::FromMemory,
-            is_provisional: true,
+            is_restored: true,
             ..self.youth
         };
         self.set_youth(youth, out);
         self.look_soon();
     }
 
-    /// A robot has joined under this identity, so no other can replace it.
-    pub(crate) fn confirm(&mut self, out: &mut Outbox) {
+    /// A robot has joined under this identity, so no other can replace it. A restored site waits for its other robots for as
+    /// long as it `is_halted`.
+    pub(crate) fn confirm(&mut self, is_halted: impl FnOnce() -> bool, out: &mut Outbox) {
+        if self.youth.is_restored && is_halted() {
+            return;
+        }
         let youth = Youth {
             is_provisional: false,
+            is_restored: false,
             ..self.youth
         };
         self.set_youth(youth, out);
