@@ -71,6 +71,8 @@ pub struct Joiner {
     drain_within: Duration,
     on_event: OnEvent,
     on_step: OnStep,
+    /// Whether [`named`](Self::named) has made it, so that no settings say where it looks for others.
+    is_named: bool,
 }
 
 impl Joiner {
@@ -88,7 +90,11 @@ impl Joiner {
         file.robot.actions = actions.iter().map(|action| (*action).to_owned()).collect();
         file.link.seeds = vec![THIS_MACHINE.to_owned()];
         file.succession.require_founding = true;
-        Joiner::of(&Settings::of(file)?)
+        let joiner = Joiner::of(&Settings::of(file)?)?;
+        Ok(Joiner {
+            is_named: true,
+            ..joiner
+        })
     }
 
     /// Prepares the robot with this `name` from a settings file, which all robots of a fleet can share. The variables
@@ -143,6 +149,7 @@ impl Joiner {
         let of_storage = |text| Error::new(ErrorKind::Storage, text);
         let (journal, kept) =
             node::journal_with_keys(&settings.data, &names::robot(id), keys).map_err(of_storage)?;
+        settings.note_data(&format!("{}.journal", names::robot(id)));
         let clock = monotonic();
         let node = Node::robot(config, robot, kept.boot)
             .map_err(|invalid| Error::new(ErrorKind::Settings, invalid))?;
@@ -188,18 +195,19 @@ impl Joiner {
             drain_within,
             on_event: Box::new(|_, _| {}),
             on_step: Box::new(|_, _| {}),
+            is_named: false,
         })
     }
 
     /// Declares that every machine on the network may give orders to the fleet, as `link.trusted_network` does. The robot may then
     /// listen and discover beyond this machine without a certificate.
     ///
-    /// A robot that has looked for others only on this machine, as a [named](Self::named) one does, now uses multicast too.
+    /// A [named](Self::named) robot, which has looked for others only on this machine, now uses multicast too.
     #[must_use]
     pub fn on_trusted_network(mut self) -> Self {
         self.link.trusted_network = true;
         if let Some(discovery) = &mut self.link.discovery {
-            discovery.multicast |= discovery.seeds == [THIS_MACHINE];
+            discovery.multicast |= self.is_named;
         }
         self
     }

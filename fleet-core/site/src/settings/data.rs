@@ -60,7 +60,8 @@ impl Origin {
                 );
                 return Err(Wrong::new("data", why));
             }
-            return self.others().find(has_own).map_or(Ok(None), |other| {
+            let mut others = self.others().chain(self.named_before(own));
+            return others.find(has_own).map_or(Ok(None), |other| {
                 let why = format!(
                     "{} has no {own}, but {} has. To go on with that data, {}. To start without it, move it away",
                     absolute(&folder).display(),
@@ -100,6 +101,30 @@ impl Origin {
         others.into_iter()
     }
 
+    /// If no folder is named now, the folders nearby that were named at an earlier start. One that a person has moved aside
+    /// or copied since does not count.
+    fn named_before(&self, own: &str) -> impl Iterator<Item = PathBuf> {
+        let parents = [self.beside.clone().unwrap_or_default().join("."), ".".into()];
+        let parents = parents.into_iter().filter(|_| self.written.is_none());
+        let nearby = parents.flat_map(|parent| fs::read_dir(parent).into_iter().flatten().flatten());
+        nearby.map(|entry| entry.path()).filter(move |folder| {
+            fs::read_to_string(place_note(folder, own))
+                .is_ok_and(|place| is_same(place.trim_end().as_ref(), folder))
+        })
+    }
+
+    /// Writes down where a named `folder` is, so that a start without the name finds it.
+    pub(super) fn note_place(&self, folder: &Path, own: &str) {
+        let (note, place) = (
+            place_note(folder, own),
+            format!("{}\n", absolute(folder).display()),
+        );
+        if self.written.is_some() && fs::read_to_string(&note).ok().as_ref() != Some(&place) {
+            // The journal says why a folder cannot be written.
+            let _ = durable::replace(&note, place);
+        }
+    }
+
     /// Says how to name `folder` for good.
     pub(super) fn advice(&self, folder: &Path) -> String {
         match self.is_given || self.beside.is_none() {
@@ -107,6 +132,10 @@ impl Origin {
             false => format!("write `data = {:?}` in the settings file", absolute(folder)),
         }
     }
+}
+
+fn place_note(folder: &Path, own: &str) -> PathBuf {
+    folder.join(format!("{}.place", own.replace('/', ".")))
 }
 
 fn absolute(path: &Path) -> PathBuf {

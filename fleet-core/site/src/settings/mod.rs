@@ -247,6 +247,13 @@ impl Settings {
         Ok(())
     }
 
+    /// Writes down where the data folder with the program's `own` file is, for a later start that forgets to name it. Only
+    /// the programs of a site may use this.
+    #[doc(hidden)]
+    pub fn note_data(&self, own: &str) {
+        self.data_origin.note_place(&self.data, own);
+    }
+
     /// Returns the warning for people if [`find_data`](Self::find_data) has chosen another folder.
     #[doc(hidden)]
     pub fn data_warning(&self) -> Option<String> {

@@ -59,6 +59,7 @@ pub(super) fn open(
     let tracer = Tracer::start(settings, "orchestrator", &name)?;
     // The journal comes first: its lock keeps a second process away from the other files.
     let (mut journal, mut kept) = node::journal_with_keys(&settings.data, &name, settings.keys()?)?;
+    settings.note_data(&format!("{name}.journal"));
     let folder = Folder::of(&settings.data, &name);
     // An observer has promised nothing, so a copy of its folder is as good as the original.
     let is_copy = folder.is_copy() && !settings.is_observer;

@@ -135,3 +135,12 @@ fn an_orchestrator_does_not_start_empty_beside_its_journal() {
     fs::write(site.settings(), format!("{text}data = 'new'")).unwrap();
     site.refuses("home", &[], "site/fleet-data\"` in the settings file");
 }
+
+#[test]
+fn an_orchestrator_whose_flag_was_forgotten_names_the_folder_that_it_has_had() {
+    let site = Site::new("forgotten-flag", "");
+    site.work("site", &["--data", "data-2"]);
+    site.refuses("site", &[], "data-2 has");
+    fs::rename(site.0.join("site/data-2"), site.0.join("site/aside")).unwrap();
+    site.work("site", &[]);
+}
