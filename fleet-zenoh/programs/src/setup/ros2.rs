@@ -111,7 +111,13 @@ impl Ros2Table {
                 format_args!("takes tcp/HOST:PORT, not '{other}'"),
             ));
         }
-        link.config().map_err(|error| Wrong::new("ros2.connect", error))?;
+        link.config().map_err(|error| match error {
+            fleet_zenoh::SettingsError::Unpatched { is } => Wrong::new(
+                "ros2.connect",
+                format_args!("{is} needs Zenoh's patches, which this build lacks: run the ROS router on this machine, or install a build that has them"),
+            ),
+            error => Wrong::new("ros2.connect", error),
+        })?;
         Ok(link)
     }
 

@@ -42,6 +42,10 @@ pub(crate) struct LiveArgs {
     #[arg(long, value_name = "ADDRESS", value_parser = http::address, requires = "live")]
     http: Option<SocketAddr>,
 
+    /// Let --http serve other machines, all of which can then see the map and give commands.
+    #[arg(long, requires = "http")]
+    trusted_network: bool,
+
     /// Simulated seconds in one second.
     #[arg(long, value_name = "FACTOR", default_value_t = 3.0, value_parser = speed, requires = "live")]
     speed: f64,
@@ -111,6 +115,14 @@ pub(super) fn run(
 }
 
 fn serve(args: &LiveArgs, backend: Simulated) -> Result<Server, String> {
+    if let Some(address) = args
+        .http
+        .filter(|address| !address.ip().is_loopback() && !args.trusted_network)
+    {
+        return Err(format!(
+            "--http: at {address} every machine on the network could see the map and give commands: give only a port, or add --trusted-network"
+        ));
+    }
     let router = fleet_live::router(Arc::new(backend));
     let local = |port| Server::start(([127, 0, 0, 1], port).into(), router.clone());
     let server = match args.http {
