@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 use crate::namespaces::Network;
 use crate::processes::{Process, err, fed, folder, path, until, until_ok};
 
-const FOUND_BY_MULTICAST: &str = "link.discover = true\nsuccession.require_founding = true\n";
+const FOUND_BY_MULTICAST: &str = "fleet = 'hall'\nlink.discover = true\nsuccession.require_founding = true\n";
 
 /// The robots `r1` and so on, each on the machine of its number. The laptop is in the middle.
 struct Site {

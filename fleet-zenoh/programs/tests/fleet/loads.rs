@@ -177,7 +177,7 @@ fn the_incident_of_a_silent_robot_names_its_load_before_the_robot_is_lost() {
     load(&fleet, None);
     kill(fleet.robots.remove(0));
     let first = until("the robot is silent", || {
-        let incidents = client.answer("GET", "incidents", &Value::Null).1.to_string();
+        let incidents = client.answer("GET", "alerts", &Value::Null).1.to_string();
         incidents.contains("\"silent\"").then_some(incidents)
     });
     assert!(first.contains("\"stranded\""), "{first}");
@@ -206,7 +206,7 @@ fn a_load_on_a_dead_robot_is_named_until_a_person_clears_it() {
     kill(fleet.orchestrator.take().unwrap());
     fleet.start_orchestrator();
     until("the other robot is back", || (fleet.alive() == 1).then_some(()));
-    let lost = fleet.json(&["status"])[0]["robots"][1].take();
+    let lost = fleet.json(&["status"])[0]["robots"][0].take();
     assert!(
         lost["robot"] == "robot-1" && lost["condition"] == "silent" && lost["x"].is_f64(),
         "{lost}"

@@ -23,6 +23,45 @@ fn one_of_three(name: &str, more: &str) -> (std::path::PathBuf, Process) {
     (file, Process(first.unwrap()))
 }
 
+/// The same of a site that has worked, and whose other two orchestrators have died since.
+fn last_of_three(name: &str) -> (std::path::PathBuf, Process) {
+    let (file, first) = one_of_three(name, "timing.lease = 3.0\n");
+    let settings = fleet_deploy::setup::Settings::parse(&fs::read_to_string(&file).unwrap()).unwrap();
+    let others = [1, 2].map(|k| {
+        let mut other = program("orchestrator");
+        other.args([
+            "--id",
+            &format!("o{}", k + 1),
+            "--listen",
+            &settings.link.connect[k],
+            "--config",
+        ]);
+        Process(
+            other
+                .arg(&file)
+                .stdin(Stdio::null())
+                .stderr(Stdio::null())
+                .spawn()
+                .unwrap(),
+        )
+    });
+    let until_first = |what: &str, fits: fn(&serde_json::Value) -> bool| {
+        until(what, || {
+            let printed = ctl(&file, &["status", "--json"]).output().unwrap().stdout;
+            let all: Vec<serde_json::Value> = serde_json::from_slice(&printed).ok()?;
+            all.iter()
+                .any(|one| one["orchestrator"] == "o1" && fits(one))
+                .then_some(())
+        });
+    };
+    until_first("the site has begun", |status| status["ready"] == true);
+    drop(others);
+    until_first("the others are missed", |status| {
+        status["silent_orchestrators"].as_array().map(Vec::len) == Some(2)
+    });
+    (file, first)
+}
+
 fn ctl(file: &std::path::Path, arguments: &[&str]) -> Command {
     let mut command = program("fleetctl");
     command.arg("--config").arg(file).args(arguments);
@@ -39,7 +78,7 @@ fn answered(mut ask: impl FnMut() -> Output) -> Output {
 
 #[test]
 fn without_a_majority_the_silent_orchestrators_are_named_and_a_retry_makes_no_new_tasks() {
-    let (file, _first) = one_of_three("majority", "");
+    let (file, _first) = last_of_three("majority");
     until("it answers", || {
         let output = ctl(&file, &["status"]).output().unwrap();
         output.status.success().then_some(())
@@ -70,7 +109,7 @@ fn without_a_majority_the_silent_orchestrators_are_named_and_a_retry_makes_no_ne
 
 #[test]
 fn the_status_has_a_row_for_each_silent_orchestrator() {
-    let (file, _first) = one_of_three("silent-rows", "");
+    let (file, _first) = last_of_three("silent-rows");
     until_ok("o2 and o3 are silent", || {
         let printed = out(&ctl(&file, &["status"]).output().unwrap());
         let words = printed.split_whitespace().collect::<Vec<_>>().join(" ");

@@ -230,9 +230,9 @@ fn with_certificates_robots_may_only_what_the_site_allows() {
 
 #[test]
 fn robots_behind_a_router_with_certificates_hear_each_other_under_proven_names() {
-    let site = Site::new("alone-router", 2, true, "");
+    let site = Site::new("alone-router", 3, true, "");
     site.write("hub", &[], &format!("link.listen = [{:?}]", site.addresses[0]));
-    for name in ["r1", "r2"] {
+    for name in ["r1", "r2", "r3"] {
         site.write(
             name,
             &site.addresses[..1],
@@ -240,7 +240,7 @@ fn robots_behind_a_router_with_certificates_hear_each_other_under_proven_names()
         );
     }
     let _router = site.start("hub", &mut site.command("router", "hub"));
-    let [one, two] = [1, 2].map(|k| Robot::start(&site, k));
+    let [one, two, _three] = [1, 2, 3].map(|k| Robot::start(&site, k));
     let (own, other) = (one.fleet.me().node(), two.fleet.me().node());
     assert_eq!(
         hears(&two.fleet, || drop(one.fleet.send(two.fleet.me(), "hi")), b"hi"),

@@ -65,7 +65,7 @@ fn no_robot_drives_into_one_that_nav2_has_stopped_before_its_goal() {
     let mut second = fleet.command("robot");
     let _second = Process(
         second
-            .args(["--id", "second", "--at", "0.5,0.5"])
+            .args(["--id", "second", "--at", "0.5,0.5", "--body", "simulated"])
             .spawn()
             .unwrap(),
     );
