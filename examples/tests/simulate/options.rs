@@ -3,9 +3,9 @@ use serde_json::Value;
 use crate::effort::{is_left_to_long_run, pick};
 use crate::program::{folder, run};
 
-/// The summary of the bundled run with these options, without what depends on the machine.
+/// The summary of the bundled run with these options and no traffic control, without what depends on the machine.
 fn summary(test: &str, options: &[&str]) -> Value {
-    let fixed = ["--json", "--no-report"];
+    let fixed = ["--json", "--no-report", "--no-traffic"];
     let ended = run(
         "simulate",
         &folder(&format!("option-{test}")),

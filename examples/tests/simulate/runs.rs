@@ -137,7 +137,14 @@ fn the_manual_has_every_key_of_the_summary() {
     let ended = run(
         "simulate",
         &folder("keys"),
-        &["--json", "--quiet", "--no-report", "--duration", "60"],
+        &[
+            "--json",
+            "--quiet",
+            "--no-report",
+            "--no-traffic",
+            "--duration",
+            "60",
+        ],
     );
     let summary: Value = serde_json::from_str(&ended.out).expect("JSON");
     let mut found = BTreeSet::new();

@@ -242,8 +242,9 @@ fn a_vehicle_that_reports_only_nodes_keeps_its_edge_until_it_is_on_one() {
         let mut quirks = strict();
         quirks.hides_position = true;
         let mut site = Site::with(&ladder(5.0, &[1]), &["c0r1"], quirks, 2.0);
-        site.run(1);
-        site.gateway().init_position(Point::new(0.0, 5.0), 0.0).unwrap();
+        // The gateway connects when the new fleet has let it in.
+        let place = Point::new(0.0, 5.0);
+        assert!(site.within(10, |site| site.gateway().init_position(place, 0.0).is_ok()));
         site.deliver(1, ["c0r0", "c1r0"]);
         until_between_nodes(&mut site);
         site.order(|turn| drop(turn.halt(robot(0), true)));
