@@ -153,7 +153,7 @@ test("the page says when the server is gone, and reconnects", async () => {
   assert.equal(await simulator.end("SIGINT"), 0);
   await page.shows("#outage", /as it was \d+ s ago/);
   const toast = await page.watch("#toast");
-  start("simulate", "--live", "--http", new URL(url).port);
+  start("simulate", "--live", "--no-traffic", "--http", new URL(url).port);
   await toast.shows("Reconnected");
   await page.shows("h1", "warehouse");
 });
