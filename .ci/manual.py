@@ -59,7 +59,7 @@ ELSEWHERE = {
     r"\bcargo (quick )?(test|fmt|bench|install)|\.md: bash |--features planted|pip wheel": "has a step in .ci/run or .ci/release",
     r"\.md: export": "sets a variable",
     r"\.md: cargo (quick )?(build [^&]*|run -p .*)$": "builds for minutes what the tests build and run too",
-    r"^deploy\.md: .*(orchestrator\.toml|robot\.toml|tasks\.csv)$": "is run as written by fleet::operator_errors",
+    r"^deploy\.md: .*(orchestrator\.toml|robot\.toml.*|tasks\.csv)$": "is run as written by fleet::operator_errors",
     r"^simulator\.md: simulate orchestrator\.toml --tasks tasks\.csv": "is run as written by examples/tests/simulate/site.rs",
     r"^embedding\.md: (?s:.*)--config fleet\.toml": "is run as written by the test fleet::embedded",
     r"(?s:.*)target/debug/examples/alone ": "is run by the test fleet::alone::examples, and by `.ci/release outside`",
