@@ -16,7 +16,7 @@ use crate::protocol::{CHECKS_HOST, Quic, with_option};
 
 /// How long the addresses of a name are asked, before the name is resolved again.
 const ASKING: Duration = Duration::from_secs(3);
-/// So many attempts can fail by bad luck. Further ones come after growing pauses, because each costs the other end time.
+/// The number of failed attempts before a node backs off. It backs off because each attempt costs the other end time.
 const FREE_FAILURES: u32 = 3;
 const LONGEST_PAUSE: Duration = Duration::from_secs(4);
 

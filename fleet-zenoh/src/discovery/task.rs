@@ -25,7 +25,7 @@ use crate::protocol::{Quic, with_option};
 const LONGEST_PAUSE: Duration = Duration::from_secs(4);
 /// A node without any link searches at least this often. It is also the time between two looks at the interfaces.
 const SECOND: Duration = Duration::from_secs(1);
-/// People are told of so many machines whose nodes differ in having certificates.
+/// The most machines that a node warns about because only one side has a certificate.
 const MOST_MISFITS: usize = 16;
 
 /// FNV-1a of the fleet's name and of the kind of link, since nodes with and without certificates cannot be linked.

@@ -63,7 +63,7 @@ impl Machines {
         fs::read_to_string(self.folder.join(format!("{name}.log"))).unwrap()
     }
 
-    /// Waits until `fleetctl` with these `flags` sees so many `robots`.
+    /// Waits until `fleetctl`, run with these `flags`, reports `robots` robots as alive.
     #[track_caller]
     pub(crate) fn until_alive(&self, k: usize, flags: &str, robots: usize) {
         until_ok("the robots report", || {
