@@ -45,7 +45,7 @@ pub(crate) fn without_own(connect: &[String], listen: &[String]) -> Vec<String> 
 }
 
 /// Returns the protocol, `HOST:PORT`, and the port.
-fn parts(endpoint: &str) -> Option<(&str, &str, &str)> {
+pub(crate) fn parts(endpoint: &str) -> Option<(&str, &str, &str)> {
     let (protocol, address) = endpoint.split(['#', '?']).next()?.split_once('/')?;
     Some((protocol, address, address.rsplit_once(':')?.1))
 }

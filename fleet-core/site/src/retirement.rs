@@ -2,7 +2,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use fleet_core::ledger::Commitment;
 use fleet_core::membership::Member;
 use fleet_core::{Node, RobotId, Time, UtcTime};
 use serde::Deserialize;
@@ -42,7 +41,7 @@ impl<'a> Roster<'a> {
         let mut retired = before.unwrap_or_default();
         retired.extend(node.retired_robots());
         if !retired.is_empty() {
-            for member in node.members().chain(node.absent_members()) {
+            for member in node.known_members() {
                 let (robot, heard) = (
                     member.robot().id(),
                     node.utc(now).map(|utc| utc - member.silence(now)),
@@ -52,7 +51,7 @@ impl<'a> Roster<'a> {
                     retired.remove(&robot);
                 }
             }
-            let (holders, loads) = (holders(node, now), loads(node));
+            let (holders, loads) = (BTreeSet::from_iter(node.holders(now)), node.loads());
             let is_loaded = |robot: &RobotId| loads.iter().any(|load| load.robot() == *robot);
             retired.retain(|robot, _| {
                 !holders.contains(robot) && !is_loaded(robot) && !node.is_heard_elsewhere(*robot)
@@ -61,9 +60,9 @@ impl<'a> Roster<'a> {
         Roster { node, retired }
     }
 
-    /// Returns the [members](Node::members) and the [absent ones](Node::absent_members) that are not retired, by their ids.
+    /// Returns the [known robots](Node::known_members) that are not retired, by their ids.
     pub fn members(&self) -> impl Iterator<Item = &'a Member> + use<'a, '_> {
-        let mut members = Vec::from_iter(self.node.members().chain(self.node.absent_members()));
+        let mut members = Vec::from_iter(self.node.known_members());
         members.sort_by_key(|member| member.robot().id());
         members
             .into_iter()
@@ -85,24 +84,6 @@ impl<'a> Roster<'a> {
         let left = size.saturating_sub(self.retired.len());
         left.max(self.members().count().min(size))
     }
-}
-
-/// Returns the robots that hold floor or a resource.
-pub fn holders(node: &Node, now: Time) -> BTreeSet<RobotId> {
-    let on_floor = node.floor(now).into_iter().flat_map(|floor| floor.holders);
-    let users = node.resource_usage(now).flat_map(|usage| usage.holders);
-    let inside = users
-        .filter(|user| user.watched.is_none())
-        .map(|user| user.node.robot());
-    on_floor.map(|holder| holder.robot).chain(inside).collect()
-}
-
-/// Returns the loads that robots carry or may carry, also those that finished tasks have left. One can be listed twice.
-pub fn loads(node: &Node) -> Vec<Commitment> {
-    let mut loads = node.commitments();
-    loads.retain(|load| !load.load().amounts().is_empty());
-    loads.extend(node.stranded_loads());
-    loads
 }
 
 #[cfg(test)]

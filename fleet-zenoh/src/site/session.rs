@@ -12,7 +12,7 @@ use zenoh::Session;
 
 use super::{access, node};
 use crate::certs::{Identity, Role};
-use crate::{Access, Discovery, Tls, ZenohSettings};
+use crate::{Access, Discovery, Tls, ZenohSettings, loopback, own_address};
 
 /// The file with long names, in the folder of a certificate or of an authority. Certificates have only ids.
 pub const NAMES: &str = "holders.names";
@@ -136,13 +136,9 @@ fn discovery(site: &Settings) -> Result<Option<Discovery>, Wrong> {
 /// Zenoh's own error for a mistyped address is a dump of its parser's state, and it takes one without a port.
 fn check_addresses(link: &ZenohSettings) -> Result<(), Wrong> {
     let is_address = |endpoint: &&String| {
-        let address = endpoint
-            .split(['#', '?'])
-            .next()
-            .and_then(|start| start.split_once('/'));
-        let parts = address.and_then(|(_, address)| address.rsplit_once(':'));
-        parts.is_some_and(|(host, port)| {
-            !host.is_empty() && !host.contains('/') && port.parse::<u16>().is_ok()
+        let parts = own_address::parts(endpoint);
+        parts.is_some_and(|(_, address, port)| {
+            !loopback::host_of(address).is_empty() && !address.contains('/') && port.parse::<u16>().is_ok()
         })
     };
     for (field, endpoints) in [("link.listen", &link.listen), ("link.connect", &link.connect)] {
@@ -172,8 +168,9 @@ pub fn holder(identity: &Identity) -> String {
 /// `connect` still work.
 pub fn warn_of_missing_address(link: &ZenohSettings) {
     let is_address = |endpoint: &String| {
-        let address = endpoint.split(['/', '#', '?']).nth(1);
-        address.is_some_and(|address| address.parse::<std::net::SocketAddr>().is_ok())
+        loopback::address_of(endpoint)
+            .parse::<std::net::SocketAddr>()
+            .is_ok()
     };
     if link.discovery.as_ref().is_some_and(|it| it.accepts)
         && link.tls.as_ref().is_some_and(|tls| !tls.names_host())

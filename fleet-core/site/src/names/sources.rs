@@ -48,7 +48,7 @@ pub fn note_node(node: &Node) {
 pub fn note_present(node: &Node) {
     let open = node.records().filter(|record| !record.state.phase.is_terminal());
     open.take(NOTED / 2).for_each(|record| note_task(&record.task));
-    let members = node.members().chain(node.absent_members());
+    let members = node.known_members();
     let robots = members.map(|member| member.robot().id().node());
     for node in robots.chain(node.config().witnesses.iter().copied()) {
         keep_id(node.uuid().as_u128());

@@ -78,7 +78,7 @@ impl RobotState {
                 .iter()
                 .map(|one| (one.robot(), Some(one.place()))),
         );
-        for member in node.members().chain(node.absent_members()) {
+        for member in node.known_members() {
             places.remove(&member.robot().id());
         }
         let describe = |(robot, place): (RobotId, Option<Place>)| {

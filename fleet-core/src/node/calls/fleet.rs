@@ -30,6 +30,21 @@ impl Node {
         })
     }
 
+    /// Returns the [members](Self::members), and then the [absent ones](Self::absent_members).
+    pub fn known_members(&self) -> impl Iterator<Item = &Member> {
+        self.members().chain(self.absent_members())
+    }
+
+    /// Returns the robots that hold floor or a resource, as this witness knows them.
+    pub fn holders(&self, now: Time) -> impl Iterator<Item = RobotId> + '_ {
+        let on_floor = self.floor(now).into_iter().flat_map(|floor| floor.holders);
+        let users = self.resource_usage(now).flat_map(|usage| usage.holders);
+        let inside = users.filter(|user| user.watched.is_none());
+        on_floor
+            .map(|holder| holder.robot)
+            .chain(inside.map(|user| user.node.robot()))
+    }
+
     /// Returns the robots that people have [retired](crate::orders::Command::Retire), each with the time of the command.
     pub fn retired_robots(&self) -> impl Iterator<Item = (RobotId, UtcTime)> + '_ {
         self.parts.roster.retired()

@@ -166,6 +166,14 @@ impl Node {
         let coordinator = self.coordinator.iter();
         coordinator.flat_map(|witness| witness.stranded_loads()).collect()
     }
+
+    /// Returns the loads that robots carry or may carry, also those that finished tasks have left. One can be listed twice.
+    pub fn loads(&self) -> Vec<Commitment> {
+        let mut loads = self.commitments();
+        loads.retain(|load| !load.load().amounts().is_empty());
+        loads.extend(self.stranded_loads());
+        loads
+    }
 }
 
 impl Turn<'_> {

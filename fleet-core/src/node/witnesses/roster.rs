@@ -78,11 +78,12 @@ impl Roster {
         let stored = decode::<(u8, Vec<Line>)>(document.value()).filter(|(format, _)| *format == FORMAT);
         self.lines = stored.map(|(_, lines)| lines.into_iter().map(|line| (line.robot, line)).collect());
         let stand_in = |line: &Line| {
-            let (pose, heard) = line.seen.filter(|_| line.retired.is_none())?;
+            let (pose, heard) = line.seen?;
             Member::stand_in(line.robot, pose, cx.now.time, cx.now.utc.since(heard))
         };
         let lines = self.lines.iter().flat_map(SortedMap::values);
-        self.stand_ins = lines.filter_map(stand_in).collect();
+        let in_service = lines.filter(|line| line.retired.is_none());
+        self.stand_ins = in_service.filter_map(stand_in).collect();
     }
 
     /// Returns the next version of the document, if the `leader` knows of a robot what the document should have.

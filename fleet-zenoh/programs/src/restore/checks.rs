@@ -3,7 +3,7 @@
 use fleet_core::{Node, Time};
 use fleet_maps::SiteMap;
 use fleet_site::protocol::{RestoreChecks, StrandedLoad};
-use fleet_site::retirement::{Roster, loads};
+use fleet_site::retirement::Roster;
 
 use super::halt::halts;
 use super::robots;
@@ -35,7 +35,7 @@ pub(crate) fn checks(node: &Node, now: Time, map: Option<&SiteMap>) -> Option<Re
     checks.holding_floor = holders.map(names::robot).collect();
     checks.silent_robots = silent.into_iter().map(names::robot).collect();
 
-    let mut loads = loads(node);
+    let mut loads = node.loads();
     loads.sort_by_key(|load| (load.robot(), load.task()));
     loads.dedup_by_key(|load| (load.robot(), load.task()));
     checks.loads = loads.iter().map(|load| StrandedLoad::of(load, map)).collect();

@@ -8,7 +8,6 @@ use std::collections::BTreeSet;
 use fleet_core::store::Document;
 use fleet_core::{Node, RobotId, Time, Turn};
 use fleet_site::protocol::to_json;
-use fleet_site::retirement::holders;
 use serde::{Deserialize, Serialize};
 
 use super::halt::halts;
@@ -30,8 +29,8 @@ struct Stored {
 /// All robots of which `node` has a trace.
 pub(super) fn known(node: &Node, now: Time) -> BTreeSet<RobotId> {
     let mut robots = stored(node);
-    robots.extend(holders(node, now));
-    let members = node.members().chain(node.absent_members());
+    robots.extend(node.holders(now));
+    let members = node.known_members();
     robots.extend(members.map(|member| member.robot().id()));
     robots.extend(node.commitments().iter().map(|load| load.robot()));
     robots.extend(node.records().filter_map(|record| record.state.robot));

@@ -156,8 +156,7 @@ fn drain(
     effect: &mut Effect,
     turn: &mut Turn<'_>,
 ) -> Result<(), Hitch> {
-    let known = turn.node.members().chain(turn.node.absent_members());
-    let known = SortedSet::from_iter(known.map(|member| member.robot().id()));
+    let known = SortedSet::from_iter(turn.node.known_members().map(|member| member.robot().id()));
     if let Some(stranger) = robots.iter().find(|robot| !known.contains(*robot)) {
         return Err(Refusal::UnknownRobot(*stranger).into());
     }

@@ -84,20 +84,15 @@ fn check_lost(robot: RobotId, is_listed: bool, turn: &Turn<'_>) -> Result<(), Hi
 /// Whether a robot that has not reported to this process is in the roster, or has left something behind.
 fn is_known(robot: RobotId, turn: &Turn<'_>) -> bool {
     let node = &*turn.node;
-    let mut users = node.resource_usage(turn.now).flat_map(|usage| usage.holders);
     node.absent_members().any(|member| member.robot().id() == robot)
         || node.is_heard_elsewhere(robot)
-        || holds_floor(robot, turn)
-        || users.any(|user| user.watched.is_none() && user.node == robot.node())
+        || node.holders(turn.now).any(|holder| holder == robot)
         || node.stored_commitments().any(|one| one.robot() == robot)
 }
 
 /// A load and a begun task need a decision of their own, which the command must not hide.
 fn check_work(robot: RobotId, turn: &Turn<'_>) -> Result<(), Refusal> {
-    let mut loads = turn.node.commitments();
-    loads.retain(|load| !load.load().amounts().is_empty());
-    loads.extend(turn.node.stranded_loads());
-    if let Some(load) = loads.iter().find(|load| load.robot() == robot) {
+    if let Some(load) = turn.node.loads().iter().find(|load| load.robot() == robot) {
         return Err(Refusal::Loaded(robot, load.task()));
     }
     let waits = |record: &&TaskRecord| {

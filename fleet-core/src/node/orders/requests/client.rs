@@ -321,8 +321,7 @@ impl ClientHandler<'_> {
     }
 
     fn send_request(&mut self, number: u64, mut order: Order) {
-        let lists = |witness: &NodeId| !self.me.knows_lack(*witness, Features::IDENTITY);
-        if order.is_sweeping() && order.seen.is_none() && self.config.quorum().all().iter().all(lists) {
+        if order.is_sweeping() && order.seen.is_none() {
             let Some(halts) = self.earlier_halts(number, order.is_fresh) else {
                 return self.ask_witnesses(Class::Control, &RequestMessage::ListHalts(number));
             };

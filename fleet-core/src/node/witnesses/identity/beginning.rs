@@ -74,7 +74,7 @@ impl IdentityHandler<'_> {
 
     /// Tells what a node that [awaits its fleet](Self::awaits_fleet) is waiting for.
     pub(super) fn reason_to_wait(&self, own: &Card, now: Time) -> Outside {
-        let is_server = self.config.is_witness(self.me.id) && self.rotation.rules().is_none();
+        let is_server = self.config.is_witness(self.me.id) && self.is_among_servers();
         if own.requires_founding && !is_server {
             return Outside::NotFounded;
         }
@@ -120,12 +120,12 @@ impl IdentityHandler<'_> {
             .iter()
             .filter(|it| **it < self.me.id)
             .count() as u32;
-        if turn > 0 && !self.roll_call(&own, now).missing.is_empty() {
-            self.lineage.listens_since = None;
-        }
-        let since = *self.lineage.listens_since.get_or_insert(now);
-        let has_listened = now.since(since) >= self.config.suspicion * (1 + turn);
         let call = self.roll_call(&own, now);
+        let since = match self.lineage.listens_since {
+            Some(since) if turn == 0 || call.missing.is_empty() => since,
+            _ => now,
+        };
+        let has_listened = now.since(since) >= self.config.suspicion * (1 + turn);
         let next = match own.identity {
             None => self.draw_identity(&own, &call, has_listened, now),
             Some(_) => self.identity_of_robots(&own, &call),
@@ -136,6 +136,7 @@ impl IdentityHandler<'_> {
                 *node == witness && card.has_own_memory() && card.identity == own.identity
             })
         });
+        self.lineage.listens_since = Some(since);
         if let Some((identity, youth)) = next {
             self.lineage.set_youth(youth, self.out);
             self.lineage.keep(identity, self.out);

@@ -51,7 +51,7 @@ impl IdentityHandler<'_> {
             [Command::Recover(source)] => Some(source),
             _ => return None,
         };
-        if self.rotation.rules().is_none() && (source.is_some() || !self.config.is_witness(self.me.id)) {
+        if self.is_among_servers() && (source.is_some() || !self.config.is_witness(self.me.id)) {
             let why = "this is only for a fleet whose witnesses are robots, and that replaces them. Servers go on from a data folder that a person trusts";
             return Some(stopped(Stage::Done, why.into()));
         }
@@ -97,7 +97,7 @@ impl IdentityHandler<'_> {
         if is_due {
             self.ask_for_cards(now);
         }
-        if self.rotation.rules().is_none() && self.leaves_founding_to_another(attempt, now) {
+        if self.is_among_servers() && self.leaves_founding_to_another(attempt, now) {
             return Advance::Progress(Box::new(Stage::Waiting.into()));
         }
         if now.since(attempt.since) < self.config.suspicion {
@@ -143,7 +143,7 @@ impl IdentityHandler<'_> {
         let all = others.chain([(self.me.id, &own)]);
         let cards = Cards::from_iter(all.filter(|(_, card)| card.memory != Memory::OfObserver));
         let new = Identity::new(self.draw_number(now), self.calendar.at(now).utc);
-        if self.rotation.rules().is_none() {
+        if self.is_among_servers() {
             let mut cards = cards;
             cards.extend(self.robots_with_past().filter(|(node, _)| is_fresh(*node)));
             return plan::found_with_servers(cards, &own.edition, new);

@@ -53,6 +53,11 @@ impl IdentityHandler<'_> {
         self.config.is_witness(node) || rules.map_or(self.me.gate.is_newcomer(), |rules| rules.allows(node))
     }
 
+    /// Whether only people change the witnesses of this fleet.
+    pub(super) const fn is_among_servers(&self) -> bool {
+        self.rotation.rules().is_none()
+    }
+
     pub(super) fn card(&self, now: Time) -> Card {
         let (lineage, rotation) = (&*self.lineage, self.rotation);
         let memory = if self.me.is_observer {

@@ -41,10 +41,6 @@ impl IdentityHandler<'_> {
         self.me.is_observer || (is_empty && is_young)
     }
 
-    const fn is_among_servers(&self) -> bool {
-        self.rotation.rules().is_none()
-    }
-
     /// Whether the witnesses with the `other` card will take the identity of this robot when they see its card.
     fn awaits_renaming(&self, other: &Card) -> bool {
         other.youth.is_provisional && self.coordinator.is_none()
@@ -186,12 +182,13 @@ impl IdentityHandler<'_> {
             return;
         }
         peer.stranger = found;
-        let Some(stranger) = found.filter(|_| prevails || peer.reported.is_some()) else {
-            peer.reported = None;
-            return;
-        };
-        if peer.reported.replace((other.process, now)).is_none() {
-            self.out.event(Event::Stranger(stranger));
+        match found {
+            Some(_) if peer.reported.is_some() => peer.reported = Some((other.process, now)),
+            Some(stranger) if prevails => {
+                peer.reported = Some((other.process, now));
+                self.out.event(Event::Stranger(stranger));
+            }
+            _ => peer.reported = None,
         }
     }
 
