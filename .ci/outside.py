@@ -3,7 +3,7 @@
 
 The argument is an empty folder for the projects. The example with addresses runs as five copies, with and without
 the patches of Zenoh, which only `tcp/` beyond loopback needs. The async example is built from git,
-and from the packed crates in a local registry.
+and from the packed crates in a local registry. The last build has no patches, and leaves its `join_site` for printed_sites.py.
 """
 
 import os
@@ -39,8 +39,11 @@ def table(page: str, name: str) -> str:
 def create(project: Path, name: str, dependencies: str) -> None:
     """Writes a project with the versions that this repository has locked. The program `cart` is the example with addresses."""
     if name == "cart":
-        (project / "src").mkdir(parents=True)
+        (project / "src/bin").mkdir(parents=True)
         shutil.copy(EXAMPLES / "alone.rs", project / "src/main.rs")
+        # This robot begins at a place that is on the tutorial's map.
+        joiner = (EXAMPLES / "join_site.rs").read_text(encoding="utf-8").replace("at(-3.0, -2.0)", "at(1.5, 3.0)")
+        (project / "src/bin/join_site.rs").write_text(joiner, encoding="utf-8")
     else:
         shutil.copytree(EXAMPLES / name, project / "src")
     head = f'[workspace]\n[package]\nname = "{name}"\nedition = "2024"\n'
