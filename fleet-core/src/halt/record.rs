@@ -51,7 +51,7 @@ impl fmt::Display for HaltId {
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 pub struct Halt {
     pub(crate) id: HaltId,
-    is_of_site: bool,
+    pub(crate) is_of_site: bool,
     robots: SortedSet<RobotId>,
     is_locked: bool,
     author: String,

@@ -54,9 +54,8 @@ impl Table {
     }
 
     /// Adds a halt of `robot` that another node has listed by its name, if there is `room`.
-    pub(crate) fn adopt(&mut self, id: HaltId, is_locked: bool, robot: RobotId, room: usize) {
-        let halt = Halt::named(id, robot).locked(is_locked);
-        if !self.get(id).is_some_and(|known| known.is_for(robot)) && self.has_room_for(&halt, room) {
+    pub(crate) fn adopt(&mut self, halt: Halt, robot: RobotId, room: usize) {
+        if !self.get(halt.id).is_some_and(|known| known.is_for(robot)) && self.has_room_for(&halt, room) {
             self.add(halt);
         }
     }
@@ -122,6 +121,13 @@ impl Table {
         let named = |halt: &Halt| (halt.id, Halt::named(halt.id, robot).locked(halt.is_locked()));
         let own = self.covering(robot).map(named).collect();
         self.has_changed |= core::mem::replace(&mut self.halts, own) != self.halts;
+    }
+
+    /// Lets a halt of the site count as ended once it has ended for `robot`, which is no witness and hears no more of it.
+    pub(crate) fn narrow_ended(&mut self, robot: RobotId) {
+        for halt in self.halts.values_mut().filter(|halt| halt.has_ended_for(robot)) {
+            self.has_changed |= core::mem::take(&mut halt.is_of_site);
+        }
     }
 
     /// Keeps the ended halts that fit into a quarter of `room`, the latest first.

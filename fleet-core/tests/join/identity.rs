@@ -1,6 +1,6 @@
 //! A fleet with servers has an identity: how it begins, and who stays with it.
 
-use fleet_core::halt::Halt;
+use fleet_core::halt::{Halt, Resume};
 use fleet_core::ledger::{Entry, Phase};
 use fleet_core::orders::{Command, Order, Outcome, Refusal, Stage};
 use fleet_core::output::Outside;
@@ -184,11 +184,7 @@ fn a_site_whose_servers_are_all_empty_keeps_its_robots_when_a_person_founds_it_a
     let halt = give(&mut site, &empty, Command::Found).given.unwrap();
     site.run(20.0);
     assert_eq!(site.node(3).halts().len(), 1);
-    give(
-        &mut site,
-        &empty,
-        Command::Resume(fleet_core::halt::Resume::halts([halt.id()])),
-    );
+    give(&mut site, &empty, Command::Resume(Resume::halts([halt.id()])));
     assert_works(&mut site, empty[0], 3, 7);
 }
 
@@ -210,6 +206,63 @@ fn the_only_witness_that_has_lost_its_folder_takes_the_identity_of_its_robots() 
     }
     site.kill(new);
     assert_works(&mut site, witness, old, 7);
+}
+
+#[test]
+fn the_only_witness_that_has_lost_its_folder_learns_from_a_robot_whom_each_halt_is_for() {
+    let (config, old_id) = (config(1), robot(1, 0.0).id());
+    let mut site = Site::of(&config, 1);
+    let [of_site, of_robot] = [Halt::of_site(), Halt::of_robots([old_id])].map(|halt| {
+        site.run(2.0);
+        give(&mut site, &[0], Command::Halt(halt.locked(true)))
+            .given
+            .unwrap()
+            .id()
+    });
+    site.run(2.0);
+    let [_, journal] = [0, 1].map(|place| stop(&mut site, place));
+    let witness = start_witness(&mut site, &config, 0, Vec::new());
+    let new = start_robot(&mut site, &config, 2, Vec::new());
+    let old = start_robot(&mut site, &config, 1, journal);
+    site.wait(30.0, |site| site.is_ready(witness));
+    site.submit(witness, 7, 0.0, 1);
+    site.run(30.0);
+    assert_eq!(site.at_work(new), None);
+
+    give(&mut site, &[witness], Command::Resume(Resume::halts([of_site])));
+    site.wait(30.0, |site| site.at_work(new) == Some(task_id(7)));
+    for place in [witness, old] {
+        assert!(site.node(place).halts().iter().map(Halt::id).eq([of_robot]));
+    }
+}
+
+#[test]
+fn the_only_witness_keeps_its_tasks_when_it_returns_to_its_folder_from_an_empty_one() {
+    let config = config(1);
+    let mut site = Site::of(&config, 1);
+    let halt = give(&mut site, &[0], Command::Halt(Halt::of_site()))
+        .given
+        .unwrap();
+    site.submit(0, 7, 0.0, 1);
+    site.run(2.0);
+    let own = stop(&mut site, 0);
+    let empty = start_witness(&mut site, &config, 0, Vec::new());
+    site.run(30.0);
+    site.kill(empty);
+    site.run(10.0);
+    let restart = |journal: Journal| {
+        let node = Node::coordinator(config.clone(), config.witnesses[0], 2).unwrap();
+        node.with_memory(journal).unwrap()
+    };
+    let back = site.start(restart(own).joining(71));
+    site.run(30.0);
+    assert_eq!(site.node(back).kept_out(), Some(&Outside::Outdated));
+
+    let own = stop(&mut site, back);
+    let trusted = site.start(restart(own).joining(72).trusted());
+    site.wait(30.0, |site| site.is_ready(trusted));
+    give(&mut site, &[trusted], Command::Resume(Resume::halts([halt.id()])));
+    site.wait(30.0, |site| site.at_work(1) == Some(task_id(7)));
 }
 
 #[test]

@@ -46,6 +46,9 @@ pub fn kept_out(name: &str, why: &Outside) -> String {
             ". Use `fleetctl found` or `fleetctl recover`, or in Rust `Fleet::found` or `Fleet::recover`"
         }
         Outside::Unanswered(_) | Outside::Remembered(_) => " with `fleetctl found`",
+        Outside::Outdated => {
+            ". To go on from it, stop the orchestrator, run it once with --trust-copy, and start it again"
+        }
         Outside::MajorityLost(_) => {
             ". Stop that orchestrator, run it once with --trust-copy, and start it again. Without servers, use `fleetctl recover`"
         }

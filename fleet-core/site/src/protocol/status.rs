@@ -230,7 +230,7 @@ impl Status {
     pub fn best<'a>(statuses: impl IntoIterator<Item = &'a Status>) -> Option<&'a Status> {
         statuses
             .into_iter()
-            .min_by_key(|status| (!status.leads, !status.is_ready()))
+            .min_by_key(|status| (!status.leads, !status.is_ready(), status.kept_out.is_some()))
     }
 }
 

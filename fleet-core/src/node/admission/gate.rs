@@ -63,6 +63,8 @@ pub(crate) struct Gate {
     pub(super) is_newcomer: bool,
     /// Whether its journal is a copy: the process that has the other one may have gone on.
     pub(super) copied: bool,
+    /// Whether it is the only witness, and has learned that its journal is not the latest one.
+    is_outdated: bool,
     /// Whether it has heard another witness that takes part and has its memory.
     has_heard_memory: bool,
     /// The witnesses that have answered this copy while they took part, with their restart counts.
@@ -88,6 +90,8 @@ pub(crate) struct Gate {
     pub(super) next: Time,
     /// When to introduce itself to all next, once it takes part.
     pub(super) next_round: Repeat,
+    /// When an introduction next has the whole settings, while it does not take part.
+    pub(super) next_whole: Repeat,
     /// Whether a robot's next round goes also to the witnesses that have answered.
     pub(super) asks_all: bool,
     pub(super) register: Register,
@@ -112,6 +116,7 @@ impl Gate {
             heard: None,
             is_newcomer: false,
             copied: false,
+            is_outdated: false,
             has_heard_memory: false,
             at_work: SortedMap::new(),
             map: None,
@@ -125,6 +130,7 @@ impl Gate {
             left: None,
             next: Time::ZERO,
             next_round: Repeat::at(Time::ZERO),
+            next_whole: Repeat::at(Time::ZERO),
             asks_all: false,
             register: Register::new(),
             are_all_current: false,
@@ -213,6 +219,10 @@ impl Gate {
 
     pub(crate) const fn mark_as_copy(&mut self) {
         self.copied = true;
+    }
+
+    pub(crate) const fn mark_as_outdated(&mut self) {
+        self.is_outdated = true;
     }
 
     pub(crate) const fn is_copy(&self) -> bool {
@@ -314,6 +324,11 @@ impl Gate {
     pub(crate) fn introduce_soon(&mut self, now: Time) {
         // A look that is overdue must stay so: it shows that the process stood still.
         (self.next, self.next_round, self.asks_all) = (self.next.min(now), Repeat::at(now), true);
+    }
+
+    /// Keeps its introductions short `until` then. A node that does not know these settings asks for them.
+    pub(crate) const fn delay_settings(&mut self, until: Time) {
+        self.next_whole = Repeat::at(until);
     }
 
     /// Whether `other` answers this process, and not another one of its name.
@@ -429,6 +444,12 @@ impl Gate {
             .map_or(&[], |known| known.settings.as_slice())
     }
 
+    /// The nodes that have answered, and whose settings count. A newcomer does not know yet who the witnesses are.
+    fn advisers<'a>(&'a self, config: &'a Config) -> impl Iterator<Item = &'a NodeId> + Clone {
+        let answered = self.answers.keys();
+        answered.filter(|node| self.is_newcomer || config.is_witness(**node))
+    }
+
     /// The witness whose settings this robot has to take over. Where witnesses differ, it goes by what most of those
     /// say that take part and have answered, and of equally many by the first: so it never goes to and fro.
     fn teacher(&self, me: NodeId, config: &Config) -> Option<NodeId> {
@@ -440,8 +461,7 @@ impl Gate {
             let settings = known.settings.as_slice();
             (!settings.is_empty()).then_some((*node, settings))
         };
-        let knows = |node: &&NodeId| self.is_newcomer || config.is_witness(**node);
-        let heard: Vec<(NodeId, &[Setting])> = self.answers.keys().filter(knows).filter_map(told).collect();
+        let heard: Vec<(NodeId, &[Setting])> = self.advisers(config).filter_map(told).collect();
         let alike = |settings: &[Setting]| {
             let others = heard.iter().map(|(_, other)| other);
             others.filter(|other| agreement::agree(settings, other)).count()
@@ -458,8 +478,7 @@ impl Gate {
     /// The map of most witnesses that take part and have answered, and one of these witnesses. In a tie this node's own
     /// map wins.
     pub(crate) fn fleet_map(&self, config: &Config) -> Option<(NodeId, u64)> {
-        let knows = |node: &&NodeId| self.is_newcomer || config.is_witness(**node);
-        let told = self.answers.keys().filter(knows).filter_map(|node| {
+        let told = self.advisers(config).filter_map(|node| {
             let known = self.register.get(*node).filter(|known| known.inside)?;
             Some((*node, agreement::map_of(&known.settings)?))
         });
@@ -488,8 +507,11 @@ impl Gate {
         !self.answers.is_empty()
     }
 
-    /// Why a copy must wait for a witness with a memory of its own. The only witness has nobody to wait for.
+    /// Why the journal must not be used yet. A copy waits for a witness with a memory of its own, unless there is no other.
     fn wait_for_memory(&self, me: NodeId, config: &Config) -> Option<Outside> {
+        if self.is_outdated {
+            return Some(Outside::Outdated);
+        }
         let waits = self.copied && !self.inside && !self.has_heard_memory;
         (waits && config.is_witness(me) && config.quorum().all().len() > 1).then_some(Outside::Copy)
     }
@@ -580,8 +602,7 @@ impl Gate {
         if let Some(outside) = self.answers.iter().find_map(rival) {
             return Some(outside);
         }
-        let knows = |node: &&NodeId| self.is_newcomer || config.is_witness(**node);
-        let told = self.answers.keys().filter(knows).map(|it| self.settings_of(*it));
+        let told = self.advisers(config).map(|it| self.settings_of(*it));
         if let Some(outside) = self.bodies.objection(config.is_witness(me), told) {
             return Some(outside);
         }

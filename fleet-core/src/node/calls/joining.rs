@@ -52,7 +52,8 @@ impl Node {
     ///
     /// The process with the other journal may have made more promises since. So this witness is [kept out](Outside::Copy)
     /// until it hears another one that has a memory of its own. Then it takes part as one that has lost its memory, and
-    /// learns from the others. The only witness of a fleet goes on from the copy, unless a robot knows of later starts.
+    /// learns from the others. The only witness of a fleet goes on from the copy, unless a robot knows that the copy is
+    /// [out of date](Outside::Outdated).
     ///
     /// If the journals of all witnesses are copies, none takes part, and each keeps its content. To go on from these, stop
     /// all nodes, and start the witnesses with [`trusted`](Self::trusted) in place of this call.
@@ -63,7 +64,8 @@ impl Node {
         self
     }
 
-    /// Lets the fleet go on from the journal of this witness, although most witnesses have lost theirs. Call this after
+    /// Lets the fleet go on from the journal of this witness, although most witnesses have lost theirs, or it may be
+    /// [out of date](Outside::Outdated). Call this after
     /// [`with_memory`](Self::with_memory), and only when a person has decided so: the journal may lack tasks and halts.
     ///
     /// Witnesses with empty journals then learn from this one, as soon as all of them run. The robots stay with the fleet,

@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 use serde::{Deserialize, Serialize};
 
 use crate::context::Context;
-use crate::halt::{HaltId, Table};
+use crate::halt::{Halt, HaltId, Table};
 use crate::ids::{NodeId, RobotId};
 use crate::transport::{Class, Destination};
 
@@ -45,7 +45,17 @@ pub(crate) struct Report {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 pub(super) struct Listed {
     pub(super) id: HaltId,
-    pub(super) is_locked: bool,
+    is_locked: bool,
+    is_of_site: bool,
+}
+
+impl Listed {
+    /// Returns the halt as one of `robot`, or with `may_widen` as one of the site if it was given as such.
+    pub(super) fn to_halt(self, robot: RobotId, may_widen: bool) -> Halt {
+        let mut halt = Halt::named(self.id, robot).locked(self.is_locked);
+        halt.is_of_site = self.is_of_site && may_widen;
+        halt
+    }
 }
 
 pub(super) fn listed(table: &Table, robot: RobotId) -> Vec<Listed> {
@@ -53,6 +63,7 @@ pub(super) fn listed(table: &Table, robot: RobotId) -> Vec<Listed> {
     Vec::from_iter(first.map(|halt| Listed {
         id: halt.id(),
         is_locked: halt.is_locked(),
+        is_of_site: halt.is_of_site(),
     }))
 }
 

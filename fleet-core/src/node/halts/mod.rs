@@ -66,6 +66,8 @@ pub(crate) struct HaltHandler<'a> {
     pub(crate) coordinator: &'a mut Option<Coordinator>,
     pub(crate) store: &'a mut Store,
     pub(crate) me: &'a Process,
+    /// Whether this witness has learned from its robots that it has forgotten their fleet.
+    pub(crate) relies_on_robots: bool,
 }
 
 impl HaltHandler<'_> {
@@ -87,6 +89,9 @@ impl HaltHandler<'_> {
         }
         new.inspect(|document| halts.table.join(document.value()));
         let has_changed = halts.table.take_change() || new.is_some();
+        if has_changed && self.coordinator.is_none() {
+            halts.table.narrow_ended(self.me.id.robot());
+        }
         let due = halts.robots.next.take_if(|next| next.has_come(cx.now.time));
         if has_changed || due.is_some() {
             self.cover_members(has_changed, cx);

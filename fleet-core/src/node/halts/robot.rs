@@ -33,6 +33,8 @@ impl HaltHandler<'_> {
             halts.table.release(*id, me);
             halts.reporter.forget_at = now + REMEMBER;
         }
+        // If the only witness loses its journal, nobody else knows that a halt is for new robots too.
+        let may_widen = cx.config.quorum().all().len() == 1;
         for told in cover.halts.iter().take(LISTED) {
             // A robot always has room for the halt that stops it.
             let room = if halts.table.covers(me) {
@@ -40,7 +42,7 @@ impl HaltHandler<'_> {
             } else {
                 usize::MAX
             };
-            halts.table.adopt(told.id, told.is_locked, me, room);
+            halts.table.adopt(told.to_halt(me, may_widen), me, room);
         }
         halts.reporter.next = Some(Repeat::at(now));
     }

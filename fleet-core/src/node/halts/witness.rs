@@ -142,16 +142,16 @@ impl HaltHandler<'_> {
             return;
         }
         report.halts.truncate(LISTED);
-        // The witness that gave a halt may be gone, and people must be able to end it. A robot can halt only itself so.
+        // The witness that gave a halt may be gone, and people must be able to end it. A robot can halt only itself in this
+        // way, unless the fleet has had to rely on its robots for its identity too.
         let adopted = if self.me.is_observer {
             &[][..]
         } else {
             &report.halts
         };
         for told in adopted {
-            halts
-                .table
-                .adopt(told.id, told.is_locked, robot, store::room(cx.config));
+            let halt = told.to_halt(robot, self.relies_on_robots);
+            halts.table.adopt(halt, robot, store::room(cx.config));
         }
         reports.insert(robot, report);
         halts.robots.unrepeated.remove(&robot);

@@ -112,9 +112,16 @@ impl Node {
         loop {
             match self.me.gate.look(self.me.id, self.me.boot, now, &self.config) {
                 Step::Wait => break,
+                // Others know of later starts than the memory of this one tells.
+                Step::Recount(boot) if self.has_only_copy_of_tasks() => {
+                    if self.parts.lineage.is_restored() {
+                        self.recount(boot);
+                    } else {
+                        self.me.gate.mark_as_outdated();
+                    }
+                }
                 Step::Recount(boot) => {
                     self.leave(now, travel);
-                    // Others know of later starts than the memory of this one tells.
                     self.forget();
                     self.recount(boot);
                 }
@@ -147,6 +154,16 @@ impl Node {
             }
         }
         self.introducer().introduce_to_all(now);
+    }
+
+    /// Whether this process waits at the gate as the only witness, with open tasks that it could learn from nobody else.
+    fn has_only_copy_of_tasks(&self) -> bool {
+        let is_only_witness = self.config.quorum().all() == [self.me.id];
+        let mut records = self.coordinator.iter().flat_map(Coordinator::records);
+        is_only_witness
+            && !self.takes_part()
+            && !self.lacks_memory()
+            && records.any(|record| !record.state.phase.is_terminal())
     }
 
     fn adopted(&mut self, from: NodeId, differences: Vec<crate::output::Difference>) {

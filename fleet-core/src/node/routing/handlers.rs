@@ -28,6 +28,7 @@ impl Routing<'_> {
             coordinator: self.coordinator,
             store: self.store,
             me: self.me,
+            relies_on_robots: self.parts.lineage.was_renamed(),
         }
     }
 

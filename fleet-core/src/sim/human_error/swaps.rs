@@ -20,6 +20,7 @@ pub(super) const ROUND: Duration = Duration::from_secs(5);
 const FOREIGN_TASK: TaskId = TaskId::from_u128(u128::MAX);
 /// The name under which the coverage counts that the fleet has needed a person.
 const RESCUE: &str = "rescue, a person empties the folder of a robot that missed a new beginning";
+const CHOICE: &str = "rescue, a person gives up the outdated folder of the only witness";
 
 fn foreign_identity() -> Identity {
     // The other site is the older one, so it would win if age decided.
@@ -55,7 +56,8 @@ impl Sim {
     /// Empties the folders of the other site when their time has come.
     ///
     /// If the only witness loses its folder and no robot that remembers the fleet is in reach, a new fleet begins (A5). The
-    /// person then empties the folders of the robots that are kept out of it.
+    /// person then empties the folders of the robots that are kept out of it. If the only witness has an outdated folder,
+    /// it waits for a person's decision (A4), and the person empties that folder.
     pub(in crate::sim) fn tend_swapped_folders(&mut self, observer: &mut dyn Observer) {
         self.agenda.enter(self.now + ROUND, SimEvent::TendFolders);
         let has_one_witness = self.config.witnesses.len() == 1;
@@ -67,8 +69,13 @@ impl Sim {
                 .get(&slot)
                 .is_some_and(|until| *until <= self.now);
             let is_stranded = has_one_witness && matches!(node.kept_out(), Some(Outside::OtherFleet(_)));
-            if !self.slots[slot].up || !(is_due || is_stranded) {
+            let (id, is_outdated) = (node.id(), node.kept_out() == Some(&Outside::Outdated));
+            if !self.slots[slot].up || !(is_due || is_stranded || is_outdated) {
                 continue;
+            }
+            if is_outdated {
+                self.human_errors.forgetful.insert(id);
+                *self.human_errors.counts.entry(CHOICE).or_default() += 1;
             }
             if is_stranded {
                 *self.human_errors.counts.entry(RESCUE).or_default() += 1;

@@ -28,7 +28,7 @@ struct Args {
     /// Copy this orchestrator's data into a folder, and end. The orchestrator may run meanwhile
     #[arg(long, value_name = "FOLDER")]
     backup: Option<PathBuf>,
-    /// Let this orchestrator go on from a copy of its data folder, and end. Only if all folders of the site are lost
+    /// Let the site go on from this data folder although it may be out of date, and end. Only if most folders are lost
     #[arg(long, conflicts_with = "backup")]
     trust_copy: bool,
     #[command(flatten)]

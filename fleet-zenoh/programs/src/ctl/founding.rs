@@ -21,7 +21,7 @@ pub(super) fn found(asker: &Asker, json: bool) -> Result<(), Failure> {
         );
         if let Some(halt) = &answer.halt {
             outln!(
-                "It keeps the robots that remember the former fleet, but has none of its tasks and halts."
+                "It keeps the robots that remember the former fleet, but only the tasks and halts that these robots know."
             );
             print_halt(halt);
         }

@@ -188,14 +188,13 @@ pub(super) fn status(statuses: &[Received<Status>], json: bool) -> Result<(), Fa
         .iter()
         .map(|(phase, count)| format!("{count} {phase}"))
         .collect();
-    outln!(
-        "tasks: {}\n",
-        if counts.is_empty() {
-            "none".into()
-        } else {
-            counts.join(", ")
-        }
-    );
+    if best.kept_out.is_some() {
+        outln!("tasks: unknown, because no orchestrator that takes part has answered\n");
+    } else if counts.is_empty() {
+        outln!("tasks: none\n");
+    } else {
+        outln!("tasks: {}\n", counts.join(", "));
+    }
     let row = |status: &Received<Status>| {
         let state = match status {
             _ if status.journal_fails => "disk fails",

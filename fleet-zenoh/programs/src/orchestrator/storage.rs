@@ -114,8 +114,8 @@ pub(super) fn open(
             );
         } else {
             warn!(
-                "data: {data} is a copy: {name} goes on from it, but drops its open tasks if a robot knows of later starts. \
-                 A new copy starts halted: see `fleetctl status`. --trust-copy makes the folder its own"
+                "data: {data} is a copy: {name} goes on from it. A new copy starts halted: see `fleetctl status`. \
+                 --trust-copy makes the folder its own"
             );
         }
     }

@@ -207,7 +207,8 @@ fn unconfirmed(pending: &[TaskId], turn: &Turn<'_>) -> String {
         why @ (Outside::NotFounded
         | Outside::Unanswered(_)
         | Outside::Remembered(_)
-        | Outside::MajorityLost(_)),
+        | Outside::MajorityLost(_)
+        | Outside::Outdated),
     ) = turn.node.kept_out()
     {
         return format!(

@@ -193,6 +193,33 @@ fn a_robot_stays_with_its_site_also_when_the_only_orchestrator_loses_its_folder(
 }
 
 #[test]
+fn a_start_of_the_only_orchestrator_on_an_empty_folder_costs_no_halt_and_no_task() {
+    let mut site = Site::new("identity-unmounted", &["o1"], "");
+    site.start(&["o1", "amr-1"]);
+    site.does_task("first");
+    site.ctl(&["halt", "--all", "--lock"], "");
+    site.ctl(&["submit"], "id,x,y\nold,9,9\n");
+    site.running.clear();
+    let aside = site.folder.join("unmounted/disk");
+    fs::create_dir(aside.parent().unwrap()).unwrap();
+    fs::rename(site.data("o1"), &aside).unwrap();
+    site.start(&["o1", "amr-1", "amr-2"]);
+    site.until_status("the new robot is halted too", |one| {
+        [0, 1].iter().all(|k| one["robots"][k]["halt"] == "halted") && one["halts"][0]["all"] == true
+    });
+
+    site.wipe(&["o1"]);
+    fs::rename(&aside, site.data("o1")).unwrap();
+    site.start(&["o1"]);
+    site.says("o1", "it has run with another data folder");
+    site.running.remove("o1");
+    site.trust("o1");
+    site.start(&["o1"]);
+    let status = site.until_status("both robots are back", |one| answers::alive(one) == 2);
+    assert_eq!(status["tasks"]["open"], 1, "{status}");
+}
+
+#[test]
 fn a_backup_of_release_0_1_keeps_the_robots_of_the_upgraded_site() {
     let (name, mut site) = (
         "orchestrator-1",

@@ -75,6 +75,16 @@ impl Lineage {
         self.identity.as_ref().is_some_and(Identity::is_ordered)
     }
 
+    /// Whether this node had drawn an identity before it learned the one that its fleet has.
+    pub(crate) const fn was_renamed(&self) -> bool {
+        self.youth.former.is_some()
+    }
+
+    /// Whether a person has trusted this journal, and the site has not worked since.
+    pub(crate) const fn is_restored(&self) -> bool {
+        self.youth.is_restored
+    }
+
     pub(super) fn cards(&self) -> impl Iterator<Item = (NodeId, &Card)> + Clone {
         let peers = self.peers.iter();
         peers.filter_map(|(node, peer)| Some((*node, &*peer.card.as_ref()?.1)))
@@ -96,7 +106,9 @@ impl Lineage {
         let is_beaten = self.recent_card(node, now, config).is_some_and(|kept| {
             kept.process != card.process && kept.identity != card.identity && rank(kept) > rank(card)
         });
-        if let Some(peer) = self.hear(node, now, config).filter(|_| !is_beaten) {
+        if let Some(peer) = self.hear(node, now, config)
+            && !is_beaten
+        {
             peer.card = Some((now, card.clone().into()));
         }
     }
