@@ -79,7 +79,6 @@ fn a_node_keeps_to_the_limit_that_its_transport_names() {
 fn a_fleet_on_a_slow_link_starts_and_recovers_from_an_outage() {
     for (queue, is_cut) in [(8, false), (8, true), (32, false), (32, true)] {
         let mut setup = setup(Config::new(id(100)), 5, (1..=12).map(|k| (75, task(k))));
-        // With some seeds, the nodes' first introductions fill this link for two minutes.
         setup.seed = 3;
         setup.partitions.extend(is_cut.then(|| Partition {
             from: Time::from_secs(60),
@@ -89,7 +88,7 @@ fn a_fleet_on_a_slow_link_starts_and_recovers_from_an_outage() {
         }));
         let (mut sim, mut seen) = (Sim::new(setup).unwrap(), Seen::default());
         sim.let_nodes_ask().unwrap();
-        sim.set_bit_rate(24_000.0, queue).unwrap();
+        sim.set_bit_rate(20_000.0, queue).unwrap();
         sim.run(Time::from_secs(250), &mut seen);
         assert_eq!(seen.done.len(), 12, "queues of {queue}, cut: {is_cut}");
         // A queue of 8 overflows with each heartbeat while there is work, and people may be told of that.

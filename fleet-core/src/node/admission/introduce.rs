@@ -6,7 +6,7 @@ use core::time::Duration;
 use super::calendar;
 use super::process::Process;
 use super::register::{Met, Passage};
-use super::short_introduction::{KIND as SHORT, Short};
+use super::short_introduction::{KIND as SHORT, Short, are_alike};
 use crate::agreement;
 use crate::config::Config;
 use crate::context::Calendar;
@@ -90,22 +90,30 @@ impl Introducer<'_> {
         if is_witness {
             witnesses = self.config.quorum().all().to_vec();
         }
-        let form = |own: &Self, is_current: bool| match own.me.gate.inside && is_current {
-            true => Form::Short,
-            false => Form::Whole,
-        };
+        // Whole introductions at the pace of `retry` would fill a slow link before the first answer has arrived.
+        let gate = &mut self.me.gate;
+        let is_whole = !gate.inside && gate.next_whole.is_due(now, self.config.heartbeat);
+        let form = if is_whole { Form::Whole } else { Form::Short };
         let me = self.me.id;
         for witness in witnesses.into_iter().filter(|witness| *witness != me) {
-            let form = form(self, self.me.gate.register.is_current(witness));
-            self.send_introduction(Destination::Node(witness), own.clone(), form);
+            self.send_to(witness, own.clone(), form);
         }
         if is_witness {
-            let form = form(self, self.me.gate.are_all_current);
             self.send_introduction(Destination::Robots, own.clone(), form);
         }
         if self.me.gate.is_newcomer {
             self.send_introduction(Destination::Near, own, Form::Whole);
         }
+    }
+
+    /// Sends the short form to a `node` that has the same settings. Repeats of the whole one would fill a slow link.
+    fn send_to(&mut self, node: NodeId, own: Introduction, form: Form) {
+        let is_alike = are_alike(&own.settings, self.me.gate.settings_of(node));
+        self.send_introduction(
+            Destination::Node(node),
+            own,
+            if is_alike { Form::Short } else { form },
+        );
     }
 
     fn send_introduction(&mut self, to: Destination, own: Introduction, form: Form) {
@@ -121,9 +129,8 @@ impl Introducer<'_> {
     fn ask_robots(&mut self, now: Time) -> bool {
         let unreported = self.coordinator.as_mut().map(Coordinator::ask_unreported);
         let unreported: Vec<NodeId> = unreported.into_iter().flatten().map(RobotId::node).collect();
-        if !unreported.is_empty() {
-            let message = Message::Introduction(self.introduction(now, true, None, None));
-            self.out.send_each(&unreported, Class::Control, message);
+        for robot in &unreported {
+            self.send_to(*robot, self.introduction(now, true, None, None), Form::Whole);
         }
         !unreported.is_empty()
     }
@@ -169,10 +176,11 @@ impl Introducer<'_> {
     }
 
     pub(crate) fn introduce(&mut self, now: Time, to: &[NodeId], answer: Option<Admission>) {
-        let to: Vec<NodeId> = to.iter().copied().filter(|node| *node != self.me.id).collect();
-        let own = self.introduction(now, false, to.first().copied().zip(answer), None);
-        self.out
-            .send_each(&to, Class::Control, Message::Introduction(own));
+        let me = self.me.id;
+        for node in to.iter().copied().filter(|node| *node != me) {
+            let own = self.introduction(now, false, answer.map(|answer| (node, answer)), None);
+            self.send_to(node, own, Form::Whole);
+        }
     }
 
     /// Decides whether a message is for this process, and from the process that works under the sender's name. It returns
@@ -220,7 +228,8 @@ impl Introducer<'_> {
         if whole.is_none()
             && (register.get(from).is_none() || register.may_contradict(from, now, self.config))
         {
-            self.introduce(now, &[from], None);
+            let own = self.introduction(now, false, None, None);
+            self.send_introduction(Destination::Node(from), own, Form::Whole);
         }
         whole
     }
@@ -271,7 +280,13 @@ impl Introducer<'_> {
             || (objects && self.me.gate.register.may_contradict(from, now, self.config));
         if other.process.is_some() && is_due {
             let answer = self.introduction(now, false, Some((from, met.admission)), Some(other));
-            self.send_introduction(Destination::Node(from), answer, form);
+            // The register may have the settings of another process of that name.
+            let is_alike = are_alike(&answer.settings, &other.settings);
+            self.send_introduction(
+                Destination::Node(from),
+                answer,
+                if is_alike { Form::Short } else { form },
+            );
         }
     }
 }

@@ -8,7 +8,7 @@ use crate::agreement;
 use crate::ids::scramble_bytes;
 use crate::message::{Introduction, Setting};
 
-/// The kind of the frames. Earlier builds drop them: they would take the missing settings for defaults.
+/// The kind of the frames.
 pub(crate) const KIND: u8 = 84;
 
 #[derive(Debug, Serialize, Deserialize)]
@@ -27,6 +27,12 @@ fn shared(settings: &[Setting]) -> Vec<Setting> {
 
 fn hash_of(shared: &[Setting]) -> [u8; 8] {
     scramble_bytes(&agreement::encode(&shared)).to_le_bytes()
+}
+
+/// Whether a node that has told the `other` settings can complete a short introduction with these `own` ones.
+pub(super) fn are_alike(own: &[Setting], other: &[Setting]) -> bool {
+    let is_shared = |setting: &&Setting| agreement::is_shared(setting);
+    own.iter().filter(is_shared).eq(other.iter().filter(is_shared))
 }
 
 impl Short {

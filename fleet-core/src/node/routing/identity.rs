@@ -64,6 +64,8 @@ impl Node {
             return;
         }
         self.me.gate.introduce_soon(now);
+        // All robots of a new fleet get here at the same moment.
+        self.me.gate.delay_settings(now + self.config.heartbeat);
         // Its new robots may know another process of its name.
         if had.is_some() && self.takes_part() && self.config.is_witness(self.me.id) {
             self.me.gate.ask_again(now, 0, &self.config);
