@@ -82,6 +82,8 @@ pub struct Youth {
     pub(crate) is_restored: bool,
     /// The tag of an identity that has given way to this one before its fleet had worked.
     pub(crate) former: Option<Tag>,
+    /// Whether this is the only witness, and robots have known of a later start than its journal.
+    pub(crate) is_outdated: bool,
 }
 
 /// What an empty witness may go by while its fleet has no majority with a memory.

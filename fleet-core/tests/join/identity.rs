@@ -245,7 +245,7 @@ fn the_only_witness_keeps_its_tasks_when_it_returns_to_its_folder_from_an_empty_
         .unwrap();
     site.submit(0, 7, 0.0, 1);
     site.run(2.0);
-    let own = stop(&mut site, 0);
+    let mut own = stop(&mut site, 0);
     let empty = start_witness(&mut site, &config, 0, Vec::new());
     site.run(30.0);
     site.kill(empty);
@@ -254,12 +254,18 @@ fn the_only_witness_keeps_its_tasks_when_it_returns_to_its_folder_from_an_empty_
         let node = Node::coordinator(config.clone(), config.witnesses[0], 2).unwrap();
         node.with_memory(journal).unwrap()
     };
-    let back = site.start(restart(own).joining(71));
-    site.run(30.0);
-    assert_eq!(site.node(back).kept_out(), Some(&Outside::Outdated));
+    // It hears the robot only after it has entered, and a restart does not make it forget.
+    site.cut(1, true);
+    for process in [71, 72] {
+        let back = site.start(restart(own).joining(process));
+        site.run(10.0);
+        site.cut(1, false);
+        site.run(30.0);
+        assert_eq!(site.node(back).kept_out(), Some(&Outside::Outdated));
+        own = stop(&mut site, back);
+    }
 
-    let own = stop(&mut site, back);
-    let trusted = site.start(restart(own).joining(72).trusted());
+    let trusted = site.start(restart(own).joining(73).trusted());
     site.wait(30.0, |site| site.is_ready(trusted));
     give(&mut site, &[trusted], Command::Resume(Resume::halts([halt.id()])));
     site.wait(30.0, |site| site.at_work(1) == Some(task_id(7)));

@@ -52,7 +52,11 @@ pub(crate) fn task_id(k: u128) -> TaskId {
 }
 
 fn kind(frame: &[u8]) -> Option<&'static str> {
-    wire::kind(frame).map(|kind| KINDS[kind])
+    const SHORT_INTRODUCTION: u8 = 84;
+    let is_short = frame.get(8) == Some(&SHORT_INTRODUCTION);
+    wire::kind(frame)
+        .map(|kind| KINDS[kind])
+        .or(is_short.then_some("introduction"))
 }
 
 impl Script for Processes {

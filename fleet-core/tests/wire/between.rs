@@ -169,7 +169,7 @@ pub(crate) fn entry() -> impl Strategy<Value = Entry> {
         ("[a-z/]{1,20}", document_change()).prop_map(|(name, change)| Entry::Document { name, change }),
         resource_record().prop_map(Entry::Resource),
         // Only a witness makes these, so they are read from the bytes of their fields.
-        (0..3_u8, any::<(bool, bool, Option<[u8; 4]>)>()).prop_map(|fields| {
+        (0..3_u8, any::<(bool, bool, Option<[u8; 4]>, bool)>()).prop_map(|fields| {
             Entry::Youth(postcard::from_bytes(&postcard::to_vec(&fields).unwrap()).unwrap())
         }),
         // Only a robot makes results, so this one is read from the bytes of its fields.

@@ -1,9 +1,10 @@
 //! The halts in force.
 
+use std::collections::BTreeSet;
+
 use fleet_core::halt::Halt;
 use fleet_core::membership::HaltState;
 use fleet_site::protocol::HaltRecord;
-use fleet_site::retirement::holders;
 
 use super::View;
 
@@ -25,7 +26,7 @@ impl View<'_> {
             return Vec::new();
         }
         // Some have not reported since this node started.
-        let mut robots = holders(self.node, self.now);
+        let mut robots = BTreeSet::from_iter(self.node.holders(self.now));
         robots.extend(halts.iter().flat_map(Halt::robots));
         robots.extend(self.roster.members().map(|member| member.robot().id()));
         robots

@@ -63,8 +63,6 @@ pub(crate) struct Gate {
     pub(super) is_newcomer: bool,
     /// Whether its journal is a copy: the process that has the other one may have gone on.
     pub(super) copied: bool,
-    /// Whether it is the only witness, and has learned that its journal is not the latest one.
-    is_outdated: bool,
     /// Whether it has heard another witness that takes part and has its memory.
     has_heard_memory: bool,
     /// The witnesses that have answered this copy while they took part, with their restart counts.
@@ -116,7 +114,6 @@ impl Gate {
             heard: None,
             is_newcomer: false,
             copied: false,
-            is_outdated: false,
             has_heard_memory: false,
             at_work: SortedMap::new(),
             map: None,
@@ -219,10 +216,6 @@ impl Gate {
 
     pub(crate) const fn mark_as_copy(&mut self) {
         self.copied = true;
-    }
-
-    pub(crate) const fn mark_as_outdated(&mut self) {
-        self.is_outdated = true;
     }
 
     pub(crate) const fn is_copy(&self) -> bool {
@@ -507,11 +500,8 @@ impl Gate {
         !self.answers.is_empty()
     }
 
-    /// Why the journal must not be used yet. A copy waits for a witness with a memory of its own, unless there is no other.
+    /// Why a copy must wait for a witness with a memory of its own. The only witness has nobody to wait for.
     fn wait_for_memory(&self, me: NodeId, config: &Config) -> Option<Outside> {
-        if self.is_outdated {
-            return Some(Outside::Outdated);
-        }
         let waits = self.copied && !self.inside && !self.has_heard_memory;
         (waits && config.is_witness(me) && config.quorum().all().len() > 1).then_some(Outside::Copy)
     }

@@ -113,16 +113,14 @@ impl Node {
             match self.me.gate.look(self.me.id, self.me.boot, now, &self.config) {
                 Step::Wait => break,
                 // Others know of later starts than the memory of this one tells.
-                Step::Recount(boot) if self.has_only_copy_of_tasks() => {
-                    if self.parts.lineage.is_restored() {
-                        self.recount(boot);
-                    } else {
-                        self.me.gate.mark_as_outdated();
-                    }
-                }
                 Step::Recount(boot) => {
                     self.leave(now, travel);
-                    self.forget();
+                    if !self.has_only_copy_of_tasks() {
+                        self.forget();
+                    } else if !self.parts.lineage.is_restored() {
+                        self.parts.lineage.mark_as_outdated(&mut self.out);
+                        return self.review_identity(now, travel);
+                    }
                     self.recount(boot);
                 }
                 Step::Adopt(_) if taught => break,
@@ -156,14 +154,11 @@ impl Node {
         self.introducer().introduce_to_all(now);
     }
 
-    /// Whether this process waits at the gate as the only witness, with open tasks that it could learn from nobody else.
+    /// Whether this process is the only witness, with open tasks that it could learn from nobody else.
     fn has_only_copy_of_tasks(&self) -> bool {
         let is_only_witness = self.config.quorum().all() == [self.me.id];
         let mut records = self.coordinator.iter().flat_map(Coordinator::records);
-        is_only_witness
-            && !self.takes_part()
-            && !self.lacks_memory()
-            && records.any(|record| !record.state.phase.is_terminal())
+        is_only_witness && !self.lacks_memory() && records.any(|record| !record.state.phase.is_terminal())
     }
 
     fn adopted(&mut self, from: NodeId, differences: Vec<crate::output::Difference>) {

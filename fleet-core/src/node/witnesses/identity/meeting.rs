@@ -78,6 +78,9 @@ impl IdentityHandler<'_> {
         if self.lineage.is_superseded {
             return Some(Outside::Superseded(stranger(self.me.id, &own)));
         }
+        if own.youth.is_outdated {
+            return Some(Outside::Outdated);
+        }
         if self.awaits_fleet() {
             return Some(self.reason_to_wait(&own, now));
         }

@@ -160,10 +160,20 @@ impl Lineage {
         let youth = Youth {
             forming: Forming::FromMemory,
             is_restored: true,
+            is_outdated: false,
             ..self.youth
         };
         self.set_youth(youth, out);
         self.look_soon();
+    }
+
+    /// Keeps the only witness out until a person [trusts](Self::trust) its journal, also through restarts.
+    pub(crate) fn mark_as_outdated(&mut self, out: &mut Outbox) {
+        let youth = Youth {
+            is_outdated: true,
+            ..self.youth
+        };
+        self.set_youth(youth, out);
     }
 
     /// A robot has joined under this identity, so no other can replace it. A restored site waits for its other robots for as
