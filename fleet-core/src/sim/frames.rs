@@ -8,6 +8,7 @@ use crate::ledger::change::{self, ChangeMessage};
 use crate::ledger::commitment::{self, CommitmentMessage};
 use crate::message::{Message, progress};
 use crate::node::link::pieces;
+use crate::node::short_introduction;
 use crate::node::{charge, halts, handover, identity, observer, requests, succession};
 use crate::wire::{self, FrameError};
 use crate::{movement, resource, rollout, store};
@@ -31,6 +32,7 @@ pub fn describe_frame(frame: &[u8]) -> String {
         Some(requests::KIND) => extension::<requests::RequestMessage>(frame),
         Some(observer::KIND) => extension::<observer::ObserverMessage>(frame),
         Some(progress::KIND) => extension::<progress::ProgressMessage>(frame),
+        Some(short_introduction::KIND) => extension::<short_introduction::Short>(frame),
         Some(pieces::KIND) => Ok("a piece of a longer message".into()),
         Some(kind) => Ok(format!("a frame of kind {kind}")),
         None => wire::decode(frame, usize::MAX).map(message),

@@ -129,7 +129,8 @@ impl Introducer<'_> {
     fn ask_robots(&mut self, now: Time) -> bool {
         let unreported = self.coordinator.as_mut().map(Coordinator::ask_unreported);
         let unreported: Vec<NodeId> = unreported.into_iter().flatten().map(RobotId::node).collect();
-        for robot in &unreported {
+        let me = self.me.id;
+        for robot in unreported.iter().filter(|robot| **robot != me) {
             self.send_to(*robot, self.introduction(now, true, None, None), Form::Whole);
         }
         !unreported.is_empty()

@@ -199,11 +199,11 @@ fn a_start_of_the_only_orchestrator_on_an_empty_folder_costs_no_halt_and_no_task
     site.does_task("first");
     site.ctl(&["halt", "--all", "--lock"], "");
     site.ctl(&["submit"], "id,x,y\nold,9,9\n");
-    site.running.clear();
+    site.running.remove("o1");
     let aside = site.folder.join("unmounted/disk");
     fs::create_dir(aside.parent().unwrap()).unwrap();
     fs::rename(site.data("o1"), &aside).unwrap();
-    site.start(&["o1", "amr-1", "amr-2"]);
+    site.start(&["o1", "amr-2"]);
     site.until_status("the new robot is halted too", |one| {
         [0, 1].iter().all(|k| one["robots"][k]["halt"] == "halted") && one["halts"][0]["all"] == true
     });
