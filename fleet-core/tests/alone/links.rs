@@ -61,6 +61,7 @@ fn nodes_join_and_long_results_arrive_on_a_link_with_short_frames() {
 #[test]
 fn a_node_keeps_to_the_limit_that_its_transport_names() {
     let mut fleet = Fleet::new();
+    fleet.result = "x".repeat(500);
     (1..=4).for_each(|k| fleet.start(k));
     fleet.node(4).handle_refusal(SendError::TooLong { limit: 100 });
     assert!(fleet.does_task(4, 1));

@@ -5,6 +5,7 @@ use std::fs;
 use std::path::PathBuf;
 use std::process::Output;
 
+use fleet_core::ledger::Entry;
 use fleet_deploy::answers;
 use serde_json::{Value, json};
 
@@ -128,6 +129,13 @@ fn two_empty_orchestrators_of_three_begin_no_new_site() {
     site.ctl(&["submit"], "id,x,y\nold,1,1\n");
     site.until_status("the third has both", |one| {
         one["orchestrator"] == "o3" && one["tasks"]["open"] == 1 && one["halts"][0]["locked"] == true
+    });
+    // In its first second, a site still takes empty orchestrators for those that it has begun with.
+    let grown_up = Entry::Youth(Default::default()).encode();
+    until_ok("the third knows that the site has worked", || {
+        let journal = fs::read(site.data("o3").join("o3.journal")).unwrap();
+        let has_entry = journal.windows(grown_up.len()).any(|bytes| bytes == grown_up);
+        has_entry.then_some(()).ok_or("its journal does not say so")
     });
     site.running.clear();
     site.wipe(&["o1", "o2"]);
