@@ -2,7 +2,9 @@
 
 use std::time::Duration;
 
-use fleet_core::{Abilities, Assurance, Load, Place, Point, Priority, Stop, TaskId, TaskSpec, UtcTime};
+use fleet_core::{
+    Abilities, Assurance, Load, OnLoss, Place, Point, Priority, Stop, TaskId, TaskSpec, UtcTime,
+};
 use rand::RngExt;
 use rand::rngs::Xoshiro256PlusPlus;
 use serde::Deserialize;
@@ -78,6 +80,7 @@ pub(crate) struct Generator {
     pub(crate) needs: Abilities,
     pub(crate) load: Load,
     pub(crate) assurance: Assurance,
+    pub(crate) on_loss: OnLoss,
     /// Where stops are.
     pub(crate) from: Area,
     /// Where the last of several stops is.
@@ -99,6 +102,7 @@ impl Generator {
             needs: Abilities::new(),
             load: Load::ZERO,
             assurance: Assurance::default(),
+            on_loss: OnLoss::default(),
             from: area.clone(),
             to: area,
         }
@@ -131,6 +135,7 @@ impl Generator {
             priority,
             needs: self.needs.clone(),
             assurance: self.assurance,
+            on_loss: self.on_loss,
             ..TaskSpec::new(id, self.draw_stops(rng))
         }
     }

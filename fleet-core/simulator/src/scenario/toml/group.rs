@@ -31,6 +31,7 @@ pub(super) fn read(keys: &GroupKeys, zones: &Zones<'_>, robots: &[NamedRobot]) -
         service: service(keys)?,
         load: load(keys)?,
         assurance: keys.assurance,
+        on_loss: keys.on_loss,
         from: zones.area("from", from, region)?,
         to: zones.area(to.0, to.1, region)?,
         needs,

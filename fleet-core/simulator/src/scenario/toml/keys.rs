@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use fleet_core::Assurance;
 use fleet_core::pattern::Pattern;
+use fleet_core::{Assurance, OnLoss};
 use serde::Deserialize;
 
 use super::links::{FadingKeys, TopologyKeys};
@@ -210,6 +210,9 @@ pub(super) struct GroupKeys {
     /// Whether two robots may do a task at once, as for `[[task]]`. The default is `"exclusive"`.
     #[serde(default)]
     pub(super) assurance: Assurance,
+    /// What happens to a begun task when its robot is lost, as for `[[task]]`. The default is `"resume"`.
+    #[serde(default)]
+    pub(super) on_loss: OnLoss,
     /// The zone of the stops. By default, they can be everywhere.
     pub(super) from: Option<String>,
     /// The zone of the last stop, if there are several. The default is `from`.
