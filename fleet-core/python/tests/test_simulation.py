@@ -201,6 +201,14 @@ class Allocators(unittest.TestCase):
         result = Simulation(FLOOR, duration=400).run(lambda view: None)
         self.assertEqual(([one.promise for one in result.broken], list(result.unchecked)), (["L5"], ["L3"]))
 
+    def test_work_that_waits_for_a_person_breaks_no_promise(self) -> None:
+        with tempfile.TemporaryDirectory() as folder:
+            path = Path(folder, "doubt.toml")
+            path.write_text(re.sub("on_loss.*", "", FLOOR.read_text()))
+            result = Simulation(path).run()
+        self.assertEqual((result.summary["tasks"]["unserved"], result.broken), (1, []))
+        self.assertIn("need a person", result.unchecked["L3"])
+
     def test_the_view_holds_only_the_first_tasks(self) -> None:
         sizes = []
         with tempfile.TemporaryDirectory() as folder:

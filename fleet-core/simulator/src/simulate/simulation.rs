@@ -10,11 +10,12 @@ use clap::Parser;
 use clap::error::{ContextKind, ContextValue};
 use fleet_core::allocate::custom::CustomAllocator;
 use fleet_core::sim::{Arrivals, Invariants, Sim, Violation};
-use fleet_core::{Time, Travel};
+use fleet_core::{Time, Travel, Waiting};
 
 use super::args::Args;
 use super::input::Input;
 use super::run::{Page, Run};
+use super::witness::first_witness;
 use crate::run::Choices;
 use crate::scenario::{Operations, Scenario};
 use crate::study::Failure;
@@ -142,11 +143,30 @@ fn broken(input: &Input, run: &mut Run) -> Vec<Violation> {
     // The check of L1 knows neither maps nor ageing. And at the end of a given duration tasks may well be open.
     let is_judged = |broken: &&Violation| match broken.promise {
         "L1" => false,
-        "L3" => run.until.is_none(),
+        "L3" => run.until.is_none() && !waits_for_person(&run.sim),
         "L5" => !input.control.is_on(),
         _ => true,
     };
     promises.violations().iter().filter(is_judged).cloned().collect()
+}
+
+/// Whether tasks are left, and all of them need a person or follow a task that does. L3 allows that, and a run has no person.
+fn waits_for_person(sim: &Sim) -> bool {
+    let Some(leader) = first_witness(sim) else {
+        return false;
+    };
+    let open = leader
+        .records()
+        .filter(|record| !record.state.phase.is_terminal());
+    let reasons = open.map(|record| leader.why_waiting(sim.clock_of(leader.id()), record.task.id()));
+    let reasons = Vec::from_iter(reasons.filter(|why| !matches!(why, Some(Waiting::After { .. }))));
+    let needs_person = |why: &Option<Waiting>| {
+        matches!(
+            why,
+            Some(Waiting::Committed { .. } | Waiting::RobotGone { ask: true, .. })
+        )
+    };
+    !reasons.is_empty() && reasons.iter().all(needs_person)
 }
 
 /// What the checks of L3 and L5 have passed over in this run.
@@ -158,6 +178,10 @@ fn unchecked(input: &Input, run: &Run) -> BTreeMap<&'static str, String> {
         let seconds = until.as_secs_f64();
         let why =
             format!("the run ended at its duration of {seconds} s, and {left} of its tasks had not ended");
+        unchecked.insert("L3", why);
+    } else if waits_for_person(&run.sim) {
+        let why =
+            format!("{left} of the tasks had not ended, because their loads or their work need a person");
         unchecked.insert("L3", why);
     }
     if input.control.is_on() {
