@@ -66,7 +66,7 @@ pub fn trust_copy(settings: &Settings) -> Result<(), String> {
         .settle()
         .map_err(|error| format!("data: {}: {error}", settings.data.display()))?;
     outln!(
-        "{name} goes on from this copy, with {tasks} open tasks. Start it first, and the other orchestrators with empty \
+        "{name} goes on from this copy, with {tasks} open tasks. Start it first, and any other orchestrators with empty \
          data folders. `fleetctl status` then keeps this list up to date"
     );
     print_checks(settings, id, kept)

@@ -79,7 +79,7 @@ pub(crate) fn print(checks: &RestoreChecks) {
         listed(&checks.tasks, ", ")
     );
     if checks.total_tasks > 0 {
-        outln!("  Cancel each one, or a robot does it again.");
+        outln!("  Cancel those that were done, or a robot does them again.");
     }
     outln!(
         "Then send people away, and run `fleetctl resume --halt {}`",
