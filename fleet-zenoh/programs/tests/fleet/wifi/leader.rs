@@ -6,7 +6,7 @@ use std::time::Instant;
 use fleet_deploy::answers;
 use serde_json::Value;
 
-use super::{assert_each_done_once, count, over_all, submit, trip, two_rooms};
+use super::{assert_each_done_once, count, over_all, submit, trip, two_rooms, until_all_are_ready};
 use crate::chaos::{ORCHESTRATORS, orchestrator, robot};
 use crate::processes::until;
 
@@ -16,11 +16,7 @@ fn work_goes_on(protocol: &str) {
     let Some(site) = two_rooms("leader", protocol) else {
         return;
     };
-    // An orchestrator renews no lease that was granted while it was still getting its memory.
-    until("all have their memory", || {
-        let ready = site.status().into_iter().filter(|one| one["ready"] == true);
-        (ready.count() == ORCHESTRATORS).then_some(())
-    });
+    until_all_are_ready(&site);
     let first = orchestrator(1);
     until("the first one leads", || (site.leader() == first).then_some(()));
     let separate = |drops| {

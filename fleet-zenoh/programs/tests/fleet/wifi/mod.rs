@@ -107,8 +107,17 @@ fn count(site: &Site, k: usize, what: &str) -> usize {
     lines.iter().filter(|line| line.what == what).count()
 }
 
+/// An orchestrator renews no lease that was granted while it was still getting its memory.
+fn until_all_are_ready(site: &Site) {
+    until("all have their memory", || {
+        let ready = site.status().into_iter().filter(|one| one["ready"] == true);
+        (ready.count() == ORCHESTRATORS).then_some(())
+    });
+}
+
 /// Gives each robot an hour of work, and waits until all have begun.
 fn put_to_work(site: &Site, robots: usize) {
+    until_all_are_ready(site);
     let task = |k| json!({ "id": format!("long-{k}"), "robot": robot(k), "stops": [{ "x": k, "y": 1, "service": 3600 }] });
     submit(site, (1..=robots).map(task));
     until("all robots work", || {
