@@ -41,8 +41,9 @@ def create(project: Path, name: str, dependencies: str) -> None:
     if name == "cart":
         (project / "src/bin").mkdir(parents=True)
         shutil.copy(EXAMPLES / "alone.rs", project / "src/main.rs")
-        # This robot begins at a place that is on the tutorial's map.
+        # This robot begins at a place that is on the tutorial's map, and has the one dependency of the other examples.
         joiner = (EXAMPLES / "join_site.rs").read_text(encoding="utf-8").replace("at(-3.0, -2.0)", "at(1.5, 3.0)")
+        joiner = joiner.replace("use fleet_core::", "use fleet_zenoh::fleet_core::")
         (project / "src/bin/join_site.rs").write_text(joiner, encoding="utf-8")
     else:
         shutil.copytree(EXAMPLES / name, project / "src")

@@ -87,8 +87,8 @@ class Site:
         self.write("near.csv", "id,x,y\nnear,1.5,2.5\n")
         self.until("the task is accepted", lambda: self.succeeds(f"{fleetctl} submit near.csv"))
         self.until("the robot works", lambda: "works at" in self.said("robot.log"))
-        if re.search(r"\b(WARN|ERROR)\b", self.said("robot.log")):
-            sys.exit(f"the robot has warned:\n{self.said('robot.log')}")
+        if set(re.findall(r"\b(INFO|WARN|ERROR)\b", self.said("robot.log"))) != {"INFO"}:
+            sys.exit(f"the robot has warned, or has no log:\n{self.said('robot.log')}")
 
 
 def tutorial(stack: ExitStack) -> None:
