@@ -28,7 +28,7 @@ struct Args {
     /// Copy this orchestrator's data into a folder, and end. The orchestrator may run meanwhile
     #[arg(long, value_name = "FOLDER")]
     backup: Option<PathBuf>,
-    /// Let the site go on from this data folder although it may be out of date, and end. Only if most folders are lost
+    /// Let the site go on from this data folder although it may be out of date, and end. Only if no majority has newer ones
     #[arg(long, conflicts_with = "backup")]
     trust_copy: bool,
     #[command(flatten)]
