@@ -229,6 +229,14 @@ fn unreachable_stop(place: Place, cause: &Blockage, name: &dyn Fn(Uuid) -> Strin
 }
 
 impl Waiting {
+    /// Returns the robot about which a person must decide before the task can go on, if the task waits for that.
+    pub const fn needs_person_for(&self) -> Option<RobotId> {
+        match self {
+            Waiting::Committed { robot, .. } | Waiting::RobotGone { robot, ask: true } => Some(*robot),
+            _ => None,
+        }
+    }
+
     /// Returns the reason in words. `name` gives the name for the id of a task, a robot or a witness.
     pub fn describe(&self, name: &dyn Fn(Uuid) -> String) -> String {
         self.describe_with(name, name)

@@ -160,12 +160,7 @@ fn waits_for_person(sim: &Sim) -> bool {
         .filter(|record| !record.state.phase.is_terminal());
     let reasons = open.map(|record| leader.why_waiting(sim.clock_of(leader.id()), record.task.id()));
     let reasons = Vec::from_iter(reasons.filter(|why| !matches!(why, Some(Waiting::After { .. }))));
-    let needs_person = |why: &Option<Waiting>| {
-        matches!(
-            why,
-            Some(Waiting::Committed { .. } | Waiting::RobotGone { ask: true, .. })
-        )
-    };
+    let needs_person = |why: &Option<Waiting>| why.as_ref().and_then(Waiting::needs_person_for).is_some();
     !reasons.is_empty() && reasons.iter().all(needs_person)
 }
 

@@ -9,7 +9,6 @@ use crate::sim::mishap::Wish;
 use crate::sim::world::Sim;
 use crate::sorted::SortedSet;
 use crate::time::Time;
-use crate::waiting::Waiting;
 
 /// What the person saw at the last visit. The person acts on what the fleet names at two visits in a row.
 #[derive(Debug, Default)]
@@ -49,10 +48,8 @@ impl Sim {
         };
         let (node, now) = (&self.slots[leader].node, self.slots[leader].clock.show(self.now));
         let needs_person = |task: &&TaskId| {
-            matches!(
-                node.why_waiting(now, **task),
-                Some(Waiting::Committed { .. } | Waiting::RobotGone { ask: true, .. })
-            )
+            let why = node.why_waiting(now, **task);
+            why.is_some_and(|why| why.needs_person_for().is_some())
         };
         let tasks: SortedSet<TaskId> = self.live.iter().filter(needs_person).copied().collect();
         let loads = node.stranded_loads();

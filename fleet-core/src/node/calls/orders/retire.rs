@@ -8,7 +8,6 @@ use crate::node::turn::Turn;
 use crate::orders::{Refusal, Stage};
 use crate::record::TaskRecord;
 use crate::store::ROSTER;
-use crate::waiting::Waiting;
 
 /// The command has begun, and goes on when a majority has stored its first step. [`Stage::Waiting`] would say that it is complete.
 const NOT_STORED: Hitch = Hitch::Later(Stage::Hindered);
@@ -96,11 +95,8 @@ fn check_work(robot: RobotId, turn: &Turn<'_>) -> Result<(), Refusal> {
         return Err(Refusal::Loaded(robot, load.task()));
     }
     let waits = |record: &&TaskRecord| {
-        !record.state.phase.is_terminal()
-            && matches!(
-                turn.why_waiting(record.task.id()),
-                Some(Waiting::Committed { robot: other, .. } | Waiting::RobotGone { robot: other, ask: true }) if other == robot
-            )
+        let awaited = || turn.why_waiting(record.task.id())?.needs_person_for();
+        !record.state.phase.is_terminal() && awaited() == Some(robot)
     };
     let waiting = turn.node.records().find(waits);
     waiting.map_or(Ok(()), |record| Err(Refusal::Awaited(robot, record.task.id())))
