@@ -31,6 +31,10 @@ impl Store {
         versions.map(|(robot, version)| (*robot, *version))
     }
 
+    pub(crate) fn has_shared(&self) -> bool {
+        !self.stamps().is_empty()
+    }
+
     fn stamps(&self) -> Stamps {
         let names = self.registers.keys().filter(|name| name.starts_with(SHARED));
         names

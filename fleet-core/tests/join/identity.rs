@@ -4,8 +4,9 @@ use fleet_core::halt::{Halt, Resume};
 use fleet_core::ledger::{Entry, Phase};
 use fleet_core::orders::{Command, Order, Outcome, Refusal, Stage};
 use fleet_core::output::Outside;
+use fleet_core::resource::{Kind, Region, Resource};
 use fleet_core::travel::Euclidean;
-use fleet_core::{Condition, Config, Node, Place};
+use fleet_core::{Condition, Config, Node, Place, Point};
 
 use crate::join::site::{Site, config, robot, task_id};
 
@@ -233,6 +234,38 @@ fn the_only_witness_that_has_lost_its_folder_learns_from_a_robot_whom_each_halt_
     site.wait(30.0, |site| site.at_work(new) == Some(task_id(7)));
     for place in [witness, old] {
         assert!(site.node(place).halts().iter().map(Halt::id).eq([of_robot]));
+    }
+}
+
+#[test]
+fn the_only_witness_that_has_lost_its_folder_halts_a_site_that_can_have_had_restrictions() {
+    for has_door in [true, false] {
+        let mut config = config(1);
+        let mut door = Resource::new("door", Kind::Door);
+        door.regions
+            .push(Region::between(Point::new(50.0, 50.0), Point::new(51.0, 51.0)));
+        config.resources.extend(has_door.then_some(door));
+        let mut site = Site::of(&config, 1);
+        if !has_door {
+            let (now, witness) = (site.now, site.node(0));
+            let write = witness.write_document(now, "shared/access", 0, vec![1], &mut Euclidean);
+            write.unwrap();
+            site.run(5.0);
+        }
+        let [_, journal] = [0, 1].map(|place| stop(&mut site, place));
+        let witness = start_witness(&mut site, &config, 0, Vec::new());
+        let old = start_robot(&mut site, &config, 1, journal);
+        site.wait(30.0, |site| site.is_ready(witness) && site.is_inside(old));
+        site.submit(witness, 7, 0.0, 1);
+        site.run(30.0);
+        assert_eq!(site.at_work(old), None);
+
+        let [halt] = &site.node(witness).halts()[..] else {
+            panic!("the site has not one halt");
+        };
+        assert!(halt.is_locked() && halt.reason().contains("has lost its data folder"));
+        give(&mut site, &[witness], Command::Resume(Resume::halts([halt.id()])));
+        site.wait(30.0, |site| site.at_work(old) == Some(task_id(7)));
     }
 }
 

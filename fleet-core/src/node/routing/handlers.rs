@@ -148,6 +148,7 @@ impl Node {
             hearing: &self.parts.hearing,
             attendance: &self.parts.attendance,
             halts: &self.parts.halts,
+            store: &self.store,
             robot: self.robot.as_ref(),
             coordinator: self.coordinator.as_ref(),
         }

@@ -5,7 +5,7 @@ use crate::identity::{Identity, Tag};
 use crate::ids::NodeId;
 use crate::ledger::Entry;
 use crate::node::Node;
-use crate::node::witnesses::identity::{Advance, IdentityMessage, Transition, addressees, halt_of_recovery};
+use crate::node::witnesses::identity::{Advance, IdentityMessage, Loss, Transition, addressees};
 use crate::orders::{Order, Outcome, Progress, Stage};
 use crate::planted::{self, Bug};
 use crate::time::Time;
@@ -28,7 +28,8 @@ impl Node {
                 if !planted::is(Bug::NoFleetCheck) || self.parts.lineage.identity().is_none() {
                     let transition = self.identity().judge_card(from, &card, now);
                     self.make_transition(transition, now, travel);
-                    self.identity().review_youth(now);
+                    let transition = self.identity().review_youth(now);
+                    self.make_transition(transition, now, travel);
                     self.identity().note_stranger(from, &card, now);
                 }
                 let is_own_witness = self.config.is_witness(from) || self.me.gate.is_newcomer();
@@ -53,7 +54,8 @@ impl Node {
     /// Lets a witness draw an identity or go on with a young one, and keeps it out while it has none.
     pub(super) fn review_identity(&mut self, now: Time, travel: &mut dyn Travel) {
         let had = self.parts.lineage.tag();
-        self.identity().review_youth(now);
+        let transition = self.identity().review_youth(now);
+        self.make_transition(transition, now, travel);
         self.see_new_tag(had, now);
         self.see_bar(now, travel);
     }
@@ -122,19 +124,36 @@ impl Node {
         match transition {
             None => {}
             Some(Transition::Edition(edition)) => self.take_edition(edition, now),
+            Some(Transition::Name(identity, youth)) => {
+                if self.has_lost_restrictions() {
+                    self.halt_after(Loss::Folder, identity.draw ^ self.me.number(), now, travel);
+                }
+                self.identity().take_name(identity, youth, now);
+            }
             Some(Transition::Begin(identity, edition)) => self.begin_with(identity, edition, now, travel),
             Some(Transition::Recover(identity, edition)) => {
                 // The journal must have the halt before it has the new witnesses.
-                self.halt_for_recovery(identity.draw, now, travel);
+                self.halt_after(Loss::Majority, identity.draw, now, travel);
                 self.parts.lineage.keep(identity, &mut self.out);
                 self.take_edition(edition, now);
             }
         }
     }
 
-    /// Gives the halt of the recovery that has drawn the number `draw`.
-    fn halt_for_recovery(&mut self, draw: u64, now: Time, travel: &mut dyn Travel) {
-        let (halt, name) = (halt_of_recovery(), (draw, usize::MAX));
+    /// Whether this witness, which is about to take an identity, may have forgotten where people have forbidden robots to go.
+    ///
+    /// A witness that replaces its identity has lost its journal. Robots tell it their tasks and halts, but no closure, hold or
+    /// document. A restored site has a halt already.
+    fn has_lost_restrictions(&mut self) -> bool {
+        let lineage = &self.parts.lineage;
+        let is_replaced = lineage.identity().is_some() && !lineage.is_restored();
+        let has_floor_rules = self.parts.movement.leader().is_some() || !self.config.resources.is_empty();
+        is_replaced && (has_floor_rules || self.identity().robots_have_documents())
+    }
+
+    /// Halts the site after a `loss`, under a name that follows from `seed`.
+    fn halt_after(&mut self, loss: Loss, seed: u64, now: Time, travel: &mut dyn Travel) {
+        let (halt, name) = (loss.halt(), (seed, usize::MAX));
         let _ = self.with(now, travel, |node, cx| {
             node.halts().add_halt(&halt, name, &mut Outcome::default(), cx)
         });
@@ -168,7 +187,7 @@ impl Node {
         self.begin_under(edition, is_founder && recovery.is_none(), now);
         if let Some(draw) = recovery {
             self.parts.lineage.begin_empty(&mut self.out);
-            self.halt_for_recovery(draw, now, travel);
+            self.halt_after(Loss::Majority, draw, now, travel);
         }
     }
 

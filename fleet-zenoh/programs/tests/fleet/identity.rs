@@ -201,6 +201,23 @@ fn a_robot_stays_with_its_site_also_when_the_only_orchestrator_loses_its_folder(
 }
 
 #[test]
+fn a_site_with_a_door_stands_still_when_its_only_orchestrator_has_lost_its_folder() {
+    let door = r#"resources = [{ name = "door", kind = "door", regions = [[9, 2, 12, 5]] }]"#;
+    let mut site = Site::new("identity-door", &["o1"], door);
+    site.start(&["o1", "amr-1"]);
+    site.does_task("first");
+
+    site.wipe(&["o1"]);
+    site.start(&["o1", "amr-1"]);
+    let status = site.until_status("the robot stands", |one| one["robots"][0]["halt"] == "halted");
+    let halt = &status["halts"][0];
+    let reason = halt["why"].as_str().unwrap_or_default();
+    assert!(halt["locked"] == true && reason.contains("holds"), "{status}");
+    site.ctl(&["resume", "--halt", halt["name"].as_str().unwrap()], "");
+    site.does_task("second");
+}
+
+#[test]
 fn a_start_of_the_only_orchestrator_on_an_empty_folder_costs_no_halt_and_no_task() {
     let mut site = Site::new("identity-unmounted", &["o1"], "");
     site.start(&["o1", "amr-1"]);

@@ -2,8 +2,8 @@
 
 use alloc::vec::Vec;
 
-use super::IdentityHandler;
 use super::card::{Card, Kinship, Memory};
+use super::{IdentityHandler, Transition};
 use crate::coordinator::Coordinator;
 use crate::identity::{Forming, Identity, Youth};
 use crate::ids::NodeId;
@@ -107,9 +107,9 @@ impl IdentityHandler<'_> {
     }
 
     /// Draws an identity, replaces a provisional one, or ends the forming, if the cards allow it.
-    pub(crate) fn review_youth(&mut self, now: Time) {
+    pub(crate) fn review_youth(&mut self, now: Time) -> Option<Transition> {
         if !self.needs_roll_call() {
-            return;
+            return None;
         }
         let own = self.card(now);
         // The lowest id draws. Where that witness does not hear all others, each later one gets its turn after a while.
@@ -138,11 +138,9 @@ impl IdentityHandler<'_> {
         });
         self.lineage.listens_since = Some(since);
         if let Some((identity, youth)) = next {
-            self.lineage.set_youth(youth, self.out);
-            self.lineage.keep(identity, self.out);
-            self.send_card(Destination::Near, false, now);
-            self.ask_witnesses(now);
-        } else if has_majority && own.youth.forming != Forming::Over && own.identity.is_some() {
+            return Some(Transition::Name(identity, youth));
+        }
+        if has_majority && own.youth.forming != Forming::Over && own.identity.is_some() {
             // The others tell a witness that was empty with them that they remember nothing, so it cannot insist on memory.
             let forming = match own.has_own_memory() {
                 true => Forming::Over,
@@ -150,6 +148,20 @@ impl IdentityHandler<'_> {
             };
             self.lineage.set_youth(Youth { forming, ..own.youth }, self.out);
         }
+        None
+    }
+
+    /// Takes the identity that this witness has drawn or that its robots remember, and tells the others.
+    pub(crate) fn take_name(&mut self, identity: Identity, youth: Youth, now: Time) {
+        self.lineage.set_youth(youth, self.out);
+        self.lineage.keep(identity, self.out);
+        self.send_card(Destination::Near, false, now);
+        self.ask_witnesses(now);
+    }
+
+    /// Whether a robot in reach has settings or an access list that people have stored in its fleet.
+    pub(crate) fn robots_have_documents(&self) -> bool {
+        self.robots_with_past().any(|(_, card)| card.has_documents)
     }
 
     /// Returns a new identity, if all witnesses lack one and it falls to this one to draw it.

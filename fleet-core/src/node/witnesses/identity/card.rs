@@ -28,6 +28,8 @@ pub(crate) struct Card {
     /// The tasks that it has as a witness and that have not ended, and the halts that it knows.
     pub(super) tasks: u32,
     pub(super) halts: u32,
+    /// Whether it has a document that witnesses share with their robots.
+    pub(super) has_documents: bool,
     /// A hash of the settings that witnesses must share, and whether the node would become a witness.
     pub(super) setup: u32,
     pub(super) offers_seat: bool,

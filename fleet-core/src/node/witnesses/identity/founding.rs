@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 
 use super::IdentityHandler;
 use super::card::Memory;
-use super::joining::halt_of_recovery;
+use super::joining::Loss;
 use super::plan::{self, Cards, Obstacle};
 use super::state::Attempt;
 use crate::edition::Edition;
@@ -168,7 +168,11 @@ impl IdentityHandler<'_> {
     }
 
     fn outcome_of(&self, identity: &Identity, edition: &Edition, now: Time) -> Outcome {
-        let halt = || halt_of_recovery().given(HaltId::of(identity.draw), self.calendar.at(now).utc);
+        let halt = || {
+            Loss::Majority
+                .halt()
+                .given(HaltId::of(identity.draw), self.calendar.at(now).utc)
+        };
         Outcome {
             robots: edition.quorum().all().iter().map(|node| node.robot()).collect(),
             given: (identity.recoveries > 0).then(halt),

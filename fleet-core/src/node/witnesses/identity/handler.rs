@@ -7,7 +7,7 @@ use crate::config::Config;
 use crate::context::Calendar;
 use crate::coordinator::Coordinator;
 use crate::edition::Edition;
-use crate::identity::{Forming, Identity};
+use crate::identity::{Forming, Identity, Youth};
 use crate::ids::{NodeId, scramble};
 use crate::ledger::TaskRecord;
 use crate::node::admission::process::Process;
@@ -18,6 +18,7 @@ use crate::node::witnesses::hearing::Hearing;
 use crate::node::witnesses::succession::Rotation;
 use crate::output::Outbox;
 use crate::sorted::SortedSet;
+use crate::store::Store;
 use crate::time::Time;
 use crate::transport::Destination;
 
@@ -25,6 +26,8 @@ use crate::transport::Destination;
 pub(crate) enum Transition {
     /// Go by this edition of the node's own fleet.
     Edition(Edition),
+    /// Take an identity that no person has ordered, and keep all else.
+    Name(Identity, Youth),
     /// Take the identity, and drop what the node has had as a witness or an observer.
     Begin(Identity, Edition),
     /// Keep the seat and the memory in a fleet that a person has recovered, which begins with a halt.
@@ -42,6 +45,7 @@ pub(crate) struct IdentityHandler<'a> {
     pub(crate) hearing: &'a Hearing,
     pub(crate) attendance: &'a Attendance,
     pub(crate) halts: &'a Halts,
+    pub(crate) store: &'a Store,
     pub(crate) robot: Option<&'a RobotRole>,
     pub(crate) coordinator: Option<&'a Coordinator>,
 }
@@ -89,6 +93,7 @@ impl IdentityHandler<'_> {
             left_behind: self.attendance.left_behind().collect(),
             tasks: open.count() as u32,
             halts: self.halts.list(self.coordinator).len() as u32,
+            has_documents: self.store.has_shared(),
             setup: self.me.gate.setup(self.config),
             offers_seat: self.robot.is_some() && rotation.is_willing(),
         };

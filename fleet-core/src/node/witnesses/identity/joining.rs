@@ -9,11 +9,27 @@ use crate::ids::NodeId;
 use crate::ledger::Entry;
 
 const AUTHOR: &str = "recovery";
-const REASON: &str = "the fleet has lost its majority: first take silent robots off the floor, give lost halts and closures again, and check the loads and tasks";
 
-/// Returns the halt with which a recovered fleet begins.
-pub(crate) fn halt_of_recovery() -> Halt {
-    Halt::of_site().by(AUTHOR, REASON).locked(true)
+/// What a fleet has lost, so that a person must look before its robots go on.
+#[derive(Clone, Copy)]
+pub(crate) enum Loss {
+    Majority,
+    Folder,
+}
+
+impl Loss {
+    /// Returns the halt with which the fleet goes on.
+    pub(crate) fn halt(self) -> Halt {
+        let reason = match self {
+            Loss::Majority => {
+                "the fleet has lost its majority: first take silent robots off the floor, give lost halts and closures again, and check the loads and tasks"
+            }
+            Loss::Folder => {
+                "the orchestrator has lost its data folder: first take silent robots off the floor, give closures, holds, settings and revocations again, and check the loads and tasks"
+            }
+        };
+        Halt::of_site().by(AUTHOR, reason).locked(true)
+    }
 }
 
 impl IdentityHandler<'_> {

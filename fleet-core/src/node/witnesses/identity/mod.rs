@@ -22,6 +22,6 @@ mod state;
 
 pub(crate) use founding::{Advance, addressees};
 pub(crate) use handler::{IdentityHandler, Transition};
-pub(crate) use joining::halt_of_recovery;
+pub(crate) use joining::Loss;
 pub(crate) use message::{IdentityMessage, KIND, tagged};
 pub(crate) use state::Lineage;
