@@ -186,6 +186,7 @@ fn twenty_robots_with_an_address_that_nobody_reaches_are_linked_within_seconds()
     });
     println!("all are linked after {:.1?}", began.elapsed());
     assert!(began.elapsed() < Duration::from_secs(10));
-    site.ctl(&["found"], "");
+    // So many programs can fill two cores. If the first command gave up too early, the fleet would refuse each later one.
+    site.ctl(&["found", "--timeout", "90"], "");
     site.until_alive(20);
 }
