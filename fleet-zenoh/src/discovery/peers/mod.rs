@@ -22,6 +22,8 @@ const FREE_FAILURES: u32 = 3;
 const LONGEST_PAUSE: Duration = Duration::from_secs(8);
 /// A link takes three round trips. The node whose turn it is not waits for twice as many.
 const ROUND_TRIPS: u32 = 6;
+/// It waits that long for each link that is under way, but for no more links than these.
+const QUEUE: usize = 20;
 
 pub(super) struct Peers {
     me: Sender,
@@ -215,6 +217,9 @@ impl Peers {
             .all
             .get(&sender.zid)
             .is_some_and(|peer| now.since(peer.heard) < SELDOM + patience);
+        // When many nodes start together, each link waits behind the others, and a second attempt only adds to that queue.
+        let is_under_way = |peer: &&Peer| matches!(peer.link, Link::Expected(_) | Link::Opening);
+        let patience = patience * self.all.values().filter(is_under_way).count().clamp(1, QUEUE) as u32;
         let peer = self.hear(sender, address, now)?;
         peer.addresses.sort_by_key(|known| *known != address);
         peer.has_answered = true;

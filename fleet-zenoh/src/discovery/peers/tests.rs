@@ -93,6 +93,15 @@ fn the_node_with_the_higher_id_connects_only_if_the_other_does_not() {
 }
 
 #[test]
+fn a_node_waits_longer_for_its_turn_while_many_links_are_under_way() {
+    let mut peers = node(9);
+    for millis in [0, 500, 1_000] {
+        assert!((1..=4).all(|k| answer(&mut peers, sender(k), vec![], millis).is_none()));
+    }
+    assert_eq!(answer(&mut peers, sender(1), vec![], 1_500), connect(1));
+}
+
+#[test]
 fn all_addresses_of_a_lost_node_are_asked_until_it_is_forgotten() {
     let mut peers = node(1);
     answer(&mut peers, sender(2), vec![], 0);
