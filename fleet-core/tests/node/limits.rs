@@ -37,6 +37,7 @@ fn beat(ask: u32) -> Heartbeat {
         orders: Vec::new(),
         drain: (0, None),
         adrift: false,
+        results: Vec::new(),
     }
 }
 

@@ -79,6 +79,7 @@ fn digest() -> impl Strategy<Value = Digest> {
             ready,
             ended,
             sums,
+            statement: None,
         },
     )
 }

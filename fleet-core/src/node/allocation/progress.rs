@@ -2,20 +2,17 @@
 
 use crate::context::Context;
 use crate::coordinator::Coordinator;
-use crate::features::Features;
 use crate::ids::NodeId;
-use crate::message::progress::{KIND, ProgressMessage};
-use crate::node::admission::process::Process;
+use crate::message::progress::ProgressMessage;
 use crate::node::movement::Movement;
 use crate::node::resources::Resources;
 use crate::node::robot::RobotRole;
-use crate::transport::{Class, Destination};
+use crate::transport::Class;
 
 pub(crate) fn step(
     robot: Option<&mut RobotRole>,
     coordinator: Option<&mut Coordinator>,
     (resources, movement): (&Resources, &Movement),
-    me: &Process,
     cx: &mut Context<'_>,
 ) {
     let mut messages = coordinator.map(|it| it.take_team_news()).unwrap_or_default();
@@ -29,10 +26,7 @@ pub(crate) fn step(
         }
     }
     for (node, message) in messages {
-        if !me.knows_lack(node, Features::PROGRESS) {
-            cx.out
-                .send_extension(Destination::Node(node), Class::State, KIND, &message);
-        }
+        cx.out.send(node, Class::State, message);
     }
 }
 

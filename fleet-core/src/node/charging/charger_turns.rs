@@ -11,9 +11,10 @@ use core::time::Duration;
 
 use ordered_float::OrderedFloat;
 
-use super::charge::{self, ChargeMessage};
+use super::charge;
 use crate::context::Context;
 use crate::ids::NodeId;
+use crate::message::charging::ChargeMessage;
 use crate::resource::{Usage, User};
 use crate::robot::{BatterySpec, Robot};
 use crate::sorted::{Sort, SortedMap, SortedSet};

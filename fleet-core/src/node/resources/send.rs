@@ -1,22 +1,17 @@
-//! Sends the messages about resources, as extension frames.
+//! Sends the messages about resources.
 
 use crate::context::Context;
 use crate::ids::NodeId;
-use crate::resource::{self, Message, PresenceMessage};
-use crate::transport::{Class, Destination};
+use crate::message::Message;
+use crate::resource::{PresenceMessage, ResourceMessage};
+use crate::transport::Class;
 
-pub(super) fn send(to: NodeId, message: &Message, cx: &mut Context<'_>) {
-    let content = (cx.config.edition, message);
+pub(super) fn send(to: NodeId, message: ResourceMessage, cx: &mut Context<'_>) {
     cx.out
-        .send_extension(Destination::Node(to), Class::Control, resource::KIND, &content);
+        .send(to, Class::Control, Message::Resource(cx.config.edition, message));
 }
 
 /// Where a body stands is true under every edition of the witnesses.
-pub(super) fn send_presence(to: NodeId, message: &PresenceMessage, cx: &mut Context<'_>) {
-    cx.out.send_extension(
-        Destination::Node(to),
-        Class::Control,
-        resource::PRESENCE_KIND,
-        message,
-    );
+pub(super) fn send_presence(to: NodeId, message: PresenceMessage, cx: &mut Context<'_>) {
+    cx.out.send(to, Class::Control, message);
 }

@@ -1,7 +1,6 @@
 //! A node's part when a [witness stays away](crate::ledger::absence): it obeys the document, and writes the next version.
 
 use crate::coordinator::Coordinator;
-use crate::features::Features;
 use crate::ids::{NodeId, RobotId};
 use crate::ledger::absence::{Absences, Stage, Watch};
 use crate::ledger::{Stamp, Witness};
@@ -79,11 +78,7 @@ impl Attendance {
 
     /// The next version of the document, if this node leads and one is due.
     fn watch_others(&mut self, witness: &Witness, store: &Store, now: Time) -> Option<Absences> {
-        // An earlier build would go on listening to the witness that is left behind.
-        let leads = witness.leads(now)
-            && witness.has_quorum(now)
-            && !witness.one_there_lacks(Features::ABSENCES, now);
-        if !leads {
+        if !witness.leads(now) || !witness.has_quorum(now) {
             self.watch = None;
             return None;
         }

@@ -11,6 +11,7 @@ use crate::ledger::{TaskRecord, TaskState, Witness};
 use crate::sorted::{SortedMap, SortedSet};
 use crate::task::{Assurance, Task, TaskChange};
 use crate::time::{Repeat, Time};
+use crate::transport::Class;
 
 /// The changed task, or why there is none.
 pub(super) type Outcome = Result<Arc<Task>, ChangeError>;
@@ -62,7 +63,7 @@ impl Attempt {
     }
 
     /// Whether it has asked the witnesses.
-    pub(super) fn is_started(&self) -> bool {
+    fn is_started(&self) -> bool {
         self.epoch > Epoch::ZERO
     }
 
@@ -77,14 +78,6 @@ impl Attempt {
         } else {
             why
         })
-    }
-
-    /// Does not start yet, because `node` has not said that it knows changes.
-    pub(super) fn wait_for(&mut self, node: NodeId, cx: &Context<'_>) -> Option<Outcome> {
-        self.repeat = Repeat::at(cx.now.time + cx.config.retry);
-        // By then, a node that has just failed counts as silent, and nobody waits for it.
-        let patience = cx.config.suspicion.max(cx.config.heartbeat * 3) + cx.config.retry * 2;
-        (self.began + patience <= cx.now.time).then_some(Err(ChangeError::EarlierBuild(node)))
     }
 
     /// Starts, gives up, or repeats what is not answered.
@@ -108,7 +101,8 @@ impl Attempt {
             self.yes.clear();
         }
         for (robot, (epoch, _)) in &self.asked {
-            cx.out.send_change(*robot, &ChangeMessage::Return(task, *epoch));
+            cx.out
+                .send(*robot, Class::Control, ChangeMessage::Return(task, *epoch));
         }
         self.ask_witnesses(cx);
         self.repeat = Repeat::at(now + config.retry);
@@ -136,7 +130,7 @@ impl Attempt {
         // In the first phase also those that have promised: they keep robots from the task while they are asked.
         let is_asked = |witness: &&NodeId| !(self.is_storing && self.yes.contains(witness));
         for witness in cx.config.quorum().all().iter().filter(is_asked) {
-            cx.out.send_change(*witness, &message);
+            cx.out.send(*witness, Class::Control, message.clone());
         }
     }
 
@@ -194,7 +188,7 @@ impl Attempt {
         if has_room && asked.max(self.returned.get(&robot)) < Some(&epoch) {
             self.asked.insert(robot, (epoch, cx.now.time));
             cx.out
-                .send_change(robot, &ChangeMessage::Return(self.task(), epoch));
+                .send(robot, Class::Control, ChangeMessage::Return(self.task(), epoch));
         }
     }
 
