@@ -122,7 +122,7 @@ SETTINGS = {
     "cut off": Table("fleet-core/src/node/allocation/cut_off.rs:CutOff", under="cut_off."),
     "choices": Table(f"{FILE}:SettingsFile", only=CHOICES),
     "link": Table(f"{FILE}:LinkTable", under="link.", omit="assumed"),
-    "bandwidth": Table("fleet-core/src/protocol/bandwidth.rs:Bandwidth", under="bandwidth."),
+    "bandwidth": Table("fleet-core/src/bandwidth.rs:Bandwidth", under="bandwidth."),
     "assumed link": Table(f"{SITE}/settings/timing.rs:Assumed", under="[link.assumed]"),
     "timing": Table(f"{SITE}/settings/timing.rs:Timing", under="timing."),
     "traffic": Table(f"{SITE}/traffic.rs:TrafficTable", under="traffic."),

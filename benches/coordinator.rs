@@ -32,7 +32,7 @@ struct Stopwatch {
 impl Observer for Stopwatch {
     fn observe(&mut self, _: Time, happening: &Happening<'_>) {
         if let Happening::Sent { frame, .. } = happening
-            && wire::name(frame) == Some("award")
+            && wire::kind(frame).is_some_and(|kind| KINDS[kind] == "award")
         {
             self.awards.push(self.last.as_secs_f64() * 1e3);
         }

@@ -83,7 +83,7 @@ impl<C: Fn() -> Duration> Observer for Stopwatch<C> {
     fn observe(&mut self, _: Time, happening: &Happening<'_>) {
         match happening {
             // An award counts when it is sent, because the leader goes on searching until the robot's answer arrives.
-            Happening::Sent { frame, .. } if wire::name(frame) == Some("award") => {
+            Happening::Sent { frame, .. } if wire::kind(frame).is_some_and(|kind| KINDS[kind] == "award") => {
                 self.times.first_award.get_or_insert(self.times.total);
             }
             Happening::Event {

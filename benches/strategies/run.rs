@@ -86,7 +86,8 @@ impl Counts {
         self.sums.messages += 1.0;
         self.sums.copies += f64::from(recipients);
         self.sums.bytes += frame.len() as f64 * f64::from(recipients);
-        if !matches!(wire::name(frame), Some("release" | "refuse" | "heard")) {
+        let kind = wire::kind(frame).map(|kind| KINDS[kind]);
+        if !matches!(kind, Some("release" | "refuse" | "heard")) {
             return;
         }
         // Said to every witness, or by each, and again if need be: counted once.

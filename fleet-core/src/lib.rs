@@ -159,37 +159,54 @@
 
 extern crate alloc;
 
-mod auction;
-mod deploy;
+mod agreement;
+pub mod allocate;
+pub mod bandwidth;
+mod computation;
+mod config;
+mod context;
+mod coordinator;
+mod document_limits;
 mod domain;
 pub mod drive;
-mod fleet;
+#[doc(hidden)]
+pub mod graph;
+pub mod halt;
+pub mod health;
+pub mod journal;
+pub mod ledger;
+pub mod membership;
+pub mod message;
 pub mod movement;
 pub mod node;
-mod old_formats;
-mod protocol;
+pub mod orders;
+pub mod output;
+pub mod pattern;
+pub mod placement;
+#[doc(hidden)]
+pub mod planted;
+pub mod recurring;
+pub mod resource;
+pub mod rollout;
+pub mod schedule;
+pub mod settings;
 #[cfg(feature = "sim")]
 pub mod sim;
+pub mod store;
 mod strategy;
+pub mod transport;
+pub mod travel;
+pub mod urgency;
+pub mod wire;
 
-// The folders group the modules by layer. Paths leave the folder out, as in `crate::task` and `fleet_core::ledger`.
-use auction::computation;
-pub use auction::{allocate, schedule, travel};
-pub use deploy::{placement, rollout};
-pub use domain::{ability, health, ids, limits, precedence, urgency};
-use domain::{
-    action, artefact, bytes, custom, details, document_limits, panics, pricing, random, sorted, stop_result,
-};
+#[doc(hidden)]
+pub use domain::bundle;
+pub use domain::{ability, ids, limits, precedence};
+use domain::{action, custom, details, features, panics, pricing, random, sorted, stop_result};
 use domain::{
     bid, condition, edition, epoch, holdup, identity, invalid, load, objective, overrun, place, quorum,
     record, regime, robot, standing, task, time, waiting,
 };
-#[doc(hidden)]
-pub use domain::{bundle, graph, planted};
-use fleet::{agreement, config, context};
-pub use fleet::{membership, output, pattern, settings, store};
-pub use protocol::{bandwidth, halt, journal, ledger, message, orders, resource, transport, wire};
-use strategy::coordinator;
 
 pub use ability::{Abilities, Ability};
 pub use action::{Action, Parameter};

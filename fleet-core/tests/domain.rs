@@ -197,8 +197,7 @@ where
         let invalid = T::try_from(spec.clone()).expect_err(&case);
         assert_eq!(&invalid.field, field, "{case}: {invalid}");
 
-        // A task has two more fields in this format, which are empty here. They do no harm after any other value.
-        let bytes = postcard::to_vec(&(&spec, [0_u8; 2])).unwrap();
+        let bytes = postcard::to_vec(&spec).unwrap();
         postcard::from_bytes::<T>(&bytes).expect_err(&case);
         let json = serde_json::to_string(&spec).unwrap();
         let error = serde_json::from_str::<T>(&json).expect_err(&case).to_string();
@@ -500,7 +499,7 @@ proptest! {
         }
         for bytes in [&bytes[..], &bytes[..cut.index(whole)]] {
             if let Ok(task) = postcard::from_bytes::<Task>(bytes) {
-                prop_assert_eq!(task.with_spec(task.clone().into_spec()), Ok(task));
+                prop_assert_eq!(Task::new(task.clone().into_spec()), Ok(task));
             }
         }
     }

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use fleet_core::message::Forfeit;
+use fleet_core::message::{Forfeit, KINDS};
 use fleet_core::output::StopReason;
 use fleet_core::pattern::{LinkBudget, Pattern};
 use fleet_core::sim::{Arrivals, Faults, Happening, Observer, Setup, Sim};
@@ -178,7 +178,9 @@ struct Leases {
 impl Observer for Leases {
     fn observe(&mut self, _: Time, happening: &Happening<'_>) {
         match happening {
-            Happening::Sent { frame, .. } if wire::name(frame) == Some("heartbeat") => {
+            Happening::Sent { frame, .. }
+                if wire::kind(frame).is_some_and(|kind| KINDS[kind] == "heartbeat") =>
+            {
                 self.asks += 1;
             }
             Happening::Event {

@@ -36,7 +36,7 @@ fn a_task_that_is_forgotten_too_early_comes_back() {
 }
 
 #[test]
-fn a_robot_that_drops_the_actions_of_a_task_works_without_them() {
+fn a_robot_that_takes_a_task_from_a_fallback_works_without_its_action() {
     search(Bug::TaskWithoutActions, "S6", storms(Scale::SMALL));
 }
 

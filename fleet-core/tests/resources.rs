@@ -11,7 +11,6 @@ use fleet_core::resource::{Kind, Move, Purpose, Region, Resource};
 use fleet_core::sim::trial::run_storm;
 use fleet_core::sim::{Scale, Storm};
 use fleet_core::transport::Destination;
-use fleet_core::wire;
 use fleet_core::{
     Ability, BatterySpec, Config, Euclidean, Node, NodeId, Output, Place, Point, Priority, Report,
     ReportError, Robot, RobotSpec, Scheduling, Stop, Strategy, Task, TaskId, TaskSpec, Time, Turn, UtcTime,
@@ -25,6 +24,9 @@ mod bodies;
 
 const WITNESSES: [u128; 3] = [101, 102, 103];
 const IN_BAY: Place = Place::at(3.0, 0.0);
+/// The kinds of the frames about resources, and about the bodies in them.
+const RESOURCES: u8 = 64;
+const BODIES: u8 = 71;
 
 fn id(number: u128) -> NodeId {
     NodeId::from_u128(number)
@@ -49,27 +51,20 @@ fn line(what: &str, bytes: &[u8]) -> String {
     format!("{what} {hex}")
 }
 
-/// Returns the bytes of `entry` under version 1, in which the recorded ones are. These entries have the same layout in both.
-fn stored(entry: &Entry) -> Vec<u8> {
-    let bytes = [&[1], &entry.encode()[1..]].concat();
-    assert_eq!(Entry::decode(&bytes).as_ref(), Ok(entry));
-    bytes
-}
-
 impl Script for Rig {
     type Key = NodeId;
 
     fn observe(site: &mut Site, from: NodeId, output: &Output) {
         match output {
-            Output::Store(entry @ Entry::Resource(_)) => site.written.push(line("entry", &stored(entry))),
-            Output::Store(entry @ Entry::Presence(_)) => site.of_bodies.push(line("entry", &stored(entry))),
-            Output::Send(sent) if wire::name(&sent.frame) == Some("resource") => {
-                site.written.push(line("frame", &sent.frame[2..]))
+            Output::Store(entry @ Entry::Resource(_)) => site.written.push(line("entry", &entry.encode())),
+            Output::Store(entry @ Entry::Presence(_)) => site.of_bodies.push(line("entry", &entry.encode())),
+            Output::Send(sent) if sent.frame[1] == RESOURCES => {
+                site.written.push(line("frame", &sent.frame[1..]))
             }
-            Output::Send(sent) if wire::name(&sent.frame) == Some("presence") => {
+            Output::Send(sent) if sent.frame[1] == BODIES => {
                 let is_deaf = |node: &NodeId| *node == from || sent.to == Destination::Node(*node);
                 if !site.deaf.iter().any(is_deaf) {
-                    site.of_bodies.push(line("frame", &sent.frame[2..]));
+                    site.of_bodies.push(line("frame", &sent.frame[1..]));
                 }
             }
             _ => {}
@@ -77,8 +72,7 @@ impl Script for Rig {
     }
 
     fn carry(&mut self, Frame { from, to, bytes }: Frame<NodeId>) -> Option<Arc<[u8]>> {
-        let is_lost =
-            wire::name(&bytes) == Some("presence") && [from, to].iter().any(|node| self.deaf.contains(node));
+        let is_lost = bytes[1] == BODIES && [from, to].iter().any(|node| self.deaf.contains(node));
         (!is_lost).then_some(bytes)
     }
 }

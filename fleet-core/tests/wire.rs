@@ -10,13 +10,47 @@ pub(crate) mod golden;
 mod messages;
 mod neighbours;
 
-use fleet_core::message::{KINDS, Message, News};
-use fleet_core::wire::{FrameError, VERSION, decode, encode, kind, name};
+use std::collections::BTreeSet;
+
+use fleet_core::message::{KINDS, Message};
+use fleet_core::wire::{FrameError, VERSION, decode, encode, kind};
 use proptest::prelude::*;
+use proptest::strategy::ValueTree;
+use proptest::test_runner::TestRunner;
 
 use messages::{message, news};
 
 const LIMIT: usize = 1 << 20;
+
+/// The place of a message among the kinds, by its variant.
+fn place(message: &Message) -> usize {
+    match message {
+        Message::Hello { .. } => 0,
+        Message::Heartbeat(_) => 1,
+        Message::Heard(_) => 2,
+        Message::Announce(_) => 3,
+        Message::Bids(_) => 4,
+        Message::Award(_) => 5,
+        Message::Accept { .. } => 6,
+        Message::Refuse { .. } => 7,
+        Message::Report { .. } => 8,
+        Message::Noted { .. } => 9,
+        Message::Cancel { .. } => 10,
+        Message::Release(_) => 11,
+        Message::Witness(..) => 12,
+        Message::Sign(_) => 13,
+        Message::Bundles(_) => 14,
+        Message::Tasks { .. } => 15,
+        Message::Compare(_) => 16,
+        Message::Regime(_) => 17,
+        Message::Cells(_) => 18,
+        Message::Advice { .. } => 19,
+        Message::Introduction(_) => 20,
+        Message::Recall { .. } => 21,
+        Message::Halts(_) => 22,
+        Message::Return { .. } => 23,
+    }
+}
 
 proptest! {
     #[test]
@@ -24,34 +58,28 @@ proptest! {
         let frame = encode(&message);
         prop_assert_eq!(frame[0], VERSION);
         prop_assert_eq!(decode(&frame, LIMIT), Ok(message.clone()));
-        let shown = format!("{message:?}").to_lowercase();
-        prop_assert!(shown.starts_with(name(&frame).unwrap()));
+        prop_assert_eq!(kind(&frame), Some(place(&message)));
+        prop_assert!(KINDS.len() > place(&message));
     }
 
     #[test]
     fn only_final_news_is_repeated(news in news()) {
+use fleet_core::message::News;
         let open = matches!(news, News::Started | News::Progress(_));
         prop_assert_eq!(news.is_final(), !open);
     }
 }
 
 #[test]
-fn each_kind_has_the_name_of_its_variant() {
-    let listed = serde_json::from_str::<Message>("\"?\"")
-        .unwrap_err()
-        .to_string()
-        .to_lowercase();
-    let variants = listed.split('`').skip(3).step_by(2);
-    assert_eq!(Vec::from_iter(variants), KINDS);
-}
-
-#[test]
-fn the_tag_of_a_fleet_may_follow_the_message() {
-    let message = Message::Halts(vec![golden::halt()]);
-    assert_eq!(
-        decode(&[encode(&message), vec![7; 4]].concat(), LIMIT),
-        Ok(message)
-    );
+fn a_message_of_each_kind_is_read_as_it_was_written() {
+    let (messages, mut runner, mut kinds) = (message(), TestRunner::deterministic(), BTreeSet::new());
+    for _ in 0..2_000 {
+        let message = messages.new_tree(&mut runner).unwrap().current();
+        kinds.insert(place(&message));
+        let frame = encode(&message);
+        assert_eq!(decode(&frame, frame.len()), Ok(message));
+    }
+    assert_eq!(kinds.len(), KINDS.len());
 }
 
 #[test]

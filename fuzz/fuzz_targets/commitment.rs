@@ -2,7 +2,7 @@
 #![no_main]
 
 use fleet_core::ledger::{Commitment, TaskRecord};
-use fleet_core::{Euclidean, Node, StopResult, TaskId, Time};
+use fleet_core::{Euclidean, Node, TaskId, Time};
 use fleet_fuzz::Input;
 use fleet_fuzz::cluster::{Part, run};
 use libfuzzer_sys::fuzz_target;
@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 
 #[derive(Serialize, Deserialize)]
 enum Message {
-    Store(u32, u32, Vec<Commitment>, Vec<TaskId>, Vec<StopResult>),
+    Store(u32, u32, Vec<Commitment>, Vec<TaskId>),
     Stored(u32, u32, Vec<Commitment>),
     Content(TaskRecord),
     Share(u32, Vec<Commitment>),
@@ -19,7 +19,7 @@ enum Message {
 struct Commitments;
 
 impl Part for Commitments {
-    const KIND: &str = "commitment";
+    const KIND: u8 = 68;
     type Message = Message;
 
     fn command(node: &mut Node, now: Time, input: &mut Input<'_>) -> Option<()> {

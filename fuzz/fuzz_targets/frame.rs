@@ -14,10 +14,7 @@ fuzz_target!(|bytes: &[u8]| {
     if let Ok(message) = decode(&of_this_version(bytes), LIMIT) {
         check(&message);
     }
-    if let Some(message) = Input::new(bytes, &[1, 2, 3]).value::<Message>()
-        // The decoder checks bounds of these two that their types do not have.
-        && !matches!(message, Message::Briefing(..) | Message::Rollout(..))
-    {
+    if let Some(message) = Input::new(bytes, &[1, 2, 3]).value::<Message>() {
         check(&message);
     }
 });

@@ -35,7 +35,7 @@ type Presence = (Stamp, BTreeMap<String, (Stamp, Stamp, u64, bool)>);
 struct Bodies;
 
 impl Part for Bodies {
-    const KIND: &str = "presence";
+    const KIND: u8 = 71;
     type Message = Message;
 
     fn command(node: &mut Node, now: Time, input: &mut Input<'_>) -> Option<()> {

@@ -72,7 +72,7 @@ enum Answer {
 struct Resources;
 
 impl Part for Resources {
-    const KIND: &str = "resource";
+    const KIND: u8 = 64;
     /// With the sender's edition of the witnesses.
     type Message = (u32, Message);
 

@@ -62,7 +62,7 @@ enum Target {
 struct Updates;
 
 impl Part for Updates {
-    const KIND: &str = "rollout";
+    const KIND: u8 = 66;
     const MAY_REFUSE: bool = true;
     type Message = Message;
 

@@ -49,7 +49,7 @@ fn names<T>(map: BTreeMap<String, T>) -> BTreeMap<String, T> {
 struct Store;
 
 impl Part for Store {
-    const KIND: &str = "store";
+    const KIND: u8 = 65;
     type Message = Message;
 
     fn message(input: &mut Input<'_>) -> Option<Message> {

@@ -8,8 +8,7 @@ fuzz_target!(|bytes: &[u8]| {
     let Ok(task) = postcard::from_bytes::<Task>(bytes) else {
         return;
     };
-    let spec = task.clone().into_spec();
-    assert_eq!(task.with_spec(spec.clone()).map(Task::into_spec), Ok(spec));
+    assert_eq!(task.with_spec(task.clone().into_spec()).as_ref(), Ok(&task));
     let again = postcard::to_vec(&task).expect("a task can be written");
     assert_eq!(postcard::from_bytes::<Task>(&again).expect("and read"), task);
 });

@@ -7,7 +7,6 @@ use std::marker::PhantomData;
 use std::sync::Arc;
 use std::time::Duration;
 
-use fleet_core::message::KINDS;
 use fleet_core::resource::{Kind, Region, Resource};
 use fleet_core::wire::VERSION;
 use fleet_core::{BatterySpec, Config, Node, NodeId, Output, Place, Point};
@@ -27,8 +26,8 @@ const ANSWERS: usize = 10_000;
 
 /// A part of a node with its own kind of frame.
 pub trait Part {
-    /// The name of its messages in [`KINDS`].
-    const KIND: &str;
+    /// The second byte of its frames.
+    const KIND: u8;
     /// Whether a node may refuse a well-formed message for its content.
     const MAY_REFUSE: bool = false;
     /// The content of a frame. The library keeps its type private, so the target has a copy. Every frame that a node
@@ -67,18 +66,12 @@ struct Rig<P> {
     part: PhantomData<P>,
 }
 
-/// The first two bytes of the frames of a part.
-fn head<P: Part>() -> [u8; 2] {
-    let kind = KINDS.iter().position(|name| *name == P::KIND);
-    [VERSION, kind.expect("a kind of message") as u8]
-}
-
 impl<P: Part> Script for Rig<P> {
     type Key = usize;
 
     fn observe(_: &mut Cluster<P>, _: usize, output: &Output) {
         if let Output::Send(outgoing) = output
-            && let Some(bytes) = outgoing.frame.strip_prefix(&head::<P>())
+            && let Some(bytes) = outgoing.frame.strip_prefix(&[VERSION, P::KIND])
         {
             let message: P::Message = postcard::from_bytes(bytes).expect("the target's type");
             assert_eq!(postcard::to_vec(&message).as_deref(), Ok(bytes));
@@ -152,14 +145,14 @@ impl<P: Part> Cluster<P> {
         match step % 8 {
             0 | 1 => {
                 let frame =
-                    postcard::serialize_with_flavor(&P::message(input)?, head::<P>().to_vec()).ok()?;
+                    postcard::serialize_with_flavor(&P::message(input)?, vec![VERSION, P::KIND]).ok()?;
                 let is_read = self.receive(from, at, &frame);
                 assert!(
                     is_read || P::MAY_REFUSE,
                     "the target's type differs from the library's"
                 );
             }
-            2 => drop(self.receive(from, at, &[&head::<P>(), input.frame(1)?].concat())),
+            2 => drop(self.receive(from, at, &[&[VERSION, P::KIND], input.frame(1)?].concat())),
             3 | 4 => P::command(self.node(at), now, input)?,
             5 | 6 => self.wait(Duration::from_millis(50 * u64::from(input.byte()?))),
             _ => match input.byte()? % 4 {

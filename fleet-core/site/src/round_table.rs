@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use fleet_core::drive::recurring::Missed;
+use fleet_core::recurring::Missed;
 use serde::Deserialize;
 
 /// What a round does while a task of the last one has not ended.

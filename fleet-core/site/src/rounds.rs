@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::time::Duration;
 
-use fleet_core::drive::recurring::{Missed, Recurring, Timetable};
+use fleet_core::recurring::{Missed, Recurring, Timetable};
 use fleet_core::settings::{FleetSettings, Item, Key, Section, Values};
 use fleet_core::{OnLoss, Task, TaskId, TaskSpec, UtcTime};
 use fleet_files::moment::{self, TimeZone};

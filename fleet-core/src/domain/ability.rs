@@ -23,7 +23,8 @@ const UUID: usize = 36;
 ///
 /// A name has lower-case letters, digits, `-`, `_` and `.`, and at most [`limits::ABILITY_BYTES`] bytes. The names
 /// `robot.<uuid>` are reserved: only the robot with this id has such an ability, whatever its settings say.
-/// The names `robot.action.<name>` are reserved for [actions](Self::of_action).
+/// `robot.unfit` and `robot.lost.<name>` are reserved for [health](crate::health), and `robot.action.<name>` for
+/// [actions](Self::of_action).
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub struct Ability(String);

@@ -135,7 +135,8 @@ pub enum Decline {
     /// The robot already has a task of this or another team that has not begun.
     #[error("waits for another team, or is in this one already")]
     Team,
-    /// The robot reported a while ago that it could not do the task. Coordinators and planners give this reason.
+    /// The robot reported a while ago that it could not do the task. Coordinators and planners give this reason. Robots
+    /// never send it, because earlier versions do not know it.
     #[error("failed at it a while ago")]
     Failed,
     /// Not even a full battery lasts from any of the robot's chargers through the task and to a charger, and the same holds
@@ -144,7 +145,8 @@ pub enum Decline {
         "has too small a battery for it and the way to a charger, even when full, or has no way to a charger"
     )]
     OutOfRange,
-    /// The robot's application [declines](crate::OwnPrice::declined) the task, for this reason.
+    /// The robot's application [declines](crate::OwnPrice::declined) the task, for this reason. In an auction the robot
+    /// sends [`TooCostly`](Self::TooCostly), which earlier versions know, and the coordinator gives this reason.
     #[error("declines: {0}")]
     Own(#[serde(deserialize_with = "shown")] String),
 }

@@ -12,14 +12,17 @@ use crate::invalid::{Invalid, Problem, at_most, refuse};
 use crate::limits;
 use crate::sorted::Sort;
 
-#[derive(Clone, Default, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+/// Frames and journals store this struct, so a new field must travel beside it.
+#[derive(Clone, Default, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub(crate) struct Details {
     pub(crate) name: Option<String>,
     /// Each with the number of its stop, in that order.
     pub(crate) actions: Vec<(usize, Action)>,
     /// In the same way.
+    #[serde(skip)]
     pub(crate) headings: Headings,
     /// How many of the first stops may be interrupted.
+    #[serde(skip)]
     pub(crate) interruptible: usize,
 }
 
@@ -74,6 +77,10 @@ impl Details {
 
     /// The most bytes that the details add to a task in a frame.
     pub(crate) fn size_bound(&self) -> usize {
-        32 + self.name.as_ref().map_or(0, String::len) + self.action_bytes() + 12 * self.headings.len()
+        let marks = if self.interruptible > 0 { 40 } else { 0 };
+        32 + marks
+            + self.name.as_ref().map_or(0, String::len)
+            + self.action_bytes()
+            + 12 * self.headings.len()
     }
 }

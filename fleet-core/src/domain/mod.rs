@@ -1,22 +1,20 @@
-//! The types that all other modules use: tasks, robots, places, times, bids, and what is recorded of them.
+//! The types that all other rooms speak of: tasks, robots, places, times, bids, and what is recorded of them.
+//!
+//! This room imports no other. The root of the crate names each of its modules, so their paths are `crate::task` and
+//! the like.
 
 pub mod ability;
 pub(crate) mod action;
-pub(crate) mod artefact;
 pub(crate) mod bid;
 #[doc(hidden)]
 pub mod bundle;
-pub(crate) mod bytes;
 pub(crate) mod condition;
 pub(crate) mod custom;
 pub(crate) mod details;
-pub(crate) mod document_limits;
 pub(crate) mod edition;
 pub(crate) mod epoch;
+pub(crate) mod features;
 pub(crate) mod fingerprint;
-#[doc(hidden)]
-pub mod graph;
-pub mod health;
 pub(crate) mod holdup;
 pub(crate) mod identity;
 pub mod ids;
@@ -27,8 +25,6 @@ pub(crate) mod objective;
 pub(crate) mod overrun;
 pub(crate) mod panics;
 pub(crate) mod place;
-#[doc(hidden)]
-pub mod planted;
 pub mod precedence;
 pub(crate) mod pricing;
 pub(crate) mod quorum;
@@ -41,5 +37,4 @@ pub(crate) mod standing;
 pub(crate) mod stop_result;
 pub(crate) mod task;
 pub(crate) mod time;
-pub mod urgency;
 pub(crate) mod waiting;

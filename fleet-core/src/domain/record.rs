@@ -204,7 +204,7 @@ impl TaskRecord {
     /// submission. Returns whether anything changed. Commutative, associative, idempotent.
     ///
     /// If two contents were submitted under one id, at most one of them is ever accepted, and that one stays. Until
-    /// then a join leaves each record its own. A task that was stored without its name and actions gets them.
+    /// then a join leaves each record its own. A task that came through an earlier build gets back its name and actions.
     pub fn join(&mut self, other: &TaskRecord) -> bool {
         if !self.is_of_same_task(other) {
             let yields = !self.state.is_accepted() && other.state.is_accepted();
@@ -225,8 +225,8 @@ impl TaskRecord {
         self.state.join(&other.state) || earlier || ordered || completed
     }
 
-    /// Whether both records are of one task. Two accepted tasks that differ only in name or actions count as one, so that it
-    /// ends once.
+    /// Witnesses of earlier builds cannot tell two tasks apart that differ only in name or actions, so both may be
+    /// accepted. They are one task then, which ends once.
     pub(crate) fn is_of_same_task(&self, other: &TaskRecord) -> bool {
         let are_accepted = self.state.is_accepted() && other.state.is_accepted();
         self.task.matches(&other.task) || (are_accepted && self.task.has_spec_of(&other.task))

@@ -79,7 +79,7 @@ pub enum Waiting {
     RobotsChoose,
     /// Another witness leads. Ask that one, because it knows more.
     Elsewhere,
-    /// This witness has stored the task [without its actions](crate::Task::lacks_actions).
+    /// The task has come to this witness through an earlier build, [without its actions](crate::Task::lacks_actions).
     ActionsLost,
     /// The robot of the task cannot go on. For example, it waits for a resource, or its battery is empty.
     RobotHindered {
@@ -311,7 +311,10 @@ impl Waiting {
             }
             Waiting::RobotsChoose => "robots choose for themselves, and none has claimed it".to_string(),
             Waiting::Elsewhere => "another witness leads, and knows more".to_string(),
-            Waiting::ActionsLost => "it was stored without its actions: submit it again".to_string(),
+            Waiting::ActionsLost => {
+                "an earlier build has dropped its actions: upgrade all orchestrators, or submit it again"
+                    .to_string()
+            }
             Waiting::RobotHindered {
                 robot: owner,
                 condition,

@@ -56,7 +56,7 @@
 //! | know that a majority has stored a command | `Turn::confirm_orders` |
 //! | change a task | `Turn::change_task`, then `Node::change_outcome` until it has an answer |
 //! | confirm a doubted pose | `orders::Command::ConfirmPoses` |
-//! | run recurring tasks | the module [`recurring`] |
+//! | run recurring tasks | the module [`recurring`](crate::recurring) |
 //!
 //! Show `Event::LeftBehind` to people. It names a witness that was away for too long, which may be this one.
 //!
@@ -163,7 +163,6 @@ mod poses;
 mod query;
 mod reach;
 mod readings;
-pub mod recurring;
 mod reports;
 mod retries;
 mod speed;
@@ -504,7 +503,7 @@ impl<T: Transport, S: Storage> Driver<T, S> {
             return;
         };
         if let Entry::Started(boot) = entry {
-            // The journal has a place of its own for it.
+            // The journal has a place of its own for it, which earlier builds read too.
             journal.count_from(*boot);
             return self.write_anew();
         }

@@ -10,6 +10,7 @@ use petgraph::algo::kosaraju_scc;
 use petgraph::graph::{DiGraph, NodeIndex};
 
 use super::kinds::Kinds;
+use super::order::Closure;
 use super::roadmap::{Line, Roadmap};
 use super::rules::Rules;
 use super::table::Base;
@@ -17,7 +18,6 @@ use super::ways::fewest_lanes;
 use crate::condition::Blockage;
 use crate::ids::RobotId;
 use crate::load::Load;
-use crate::orders::floor::Closure;
 use crate::place::{Place, Point};
 use crate::sorted::{Sort, SortedMap};
 use crate::task::Stop;

@@ -1,7 +1,8 @@
 //! What a body states of its size, and of how it steers.
 
+use serde::{Deserialize, Serialize};
+
 use crate::invalid::{Invalid, in_range};
-use crate::message::traffic::Size;
 
 /// The room that a body needs under traffic control. [`Body::footprint`](crate::Body::footprint) returns it.
 ///
@@ -22,6 +23,26 @@ pub struct Footprint {
     pub(super) size: Size,
     /// In millimetres a second squared.
     braking: Option<u16>,
+}
+
+/// The part of a footprint that the leader needs, in millimetres.
+#[derive(Clone, Copy, Default, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+pub(crate) struct Size {
+    pub(super) radius: Option<u16>,
+    pub(super) pose_error: u16,
+    pub(super) leeway: u16,
+    /// In a report, these two are only there while the robot needs room for them at its goal.
+    pub(super) dock: u16,
+    pub(super) loaded_radius: Option<u16>,
+    /// Whether the robot carries a load, if its lanes depend on that.
+    pub(super) is_loaded: Option<bool>,
+}
+
+impl Size {
+    /// Whether the robot has arrived only when it holds more room at its stop.
+    pub(super) const fn needs_dock(self) -> bool {
+        self.dock > 0 || self.loaded_radius.is_some()
+    }
 }
 
 /// Rounds up, but not for the last digit of a float.

@@ -79,12 +79,13 @@
 //!   point, with 3.5 s of waiting in all, count as a failed drive.
 //! - The speed limit of a lane ends within the tolerance of the lane's end, and while the body stands without a path.
 
-mod closure;
 mod division;
 mod follower;
 mod footprint;
 mod kinds;
 mod leader;
+mod message;
+mod order;
 mod pace;
 mod planner;
 mod roadmap;
@@ -99,6 +100,8 @@ pub(crate) use division::Division;
 pub(crate) use follower::{Follower, Path, Posture, Way};
 pub use footprint::Footprint;
 pub(crate) use leader::{Added, Leader, Queues, Roster, Stay, Survey};
+pub(crate) use message::{BodyNews, Intent, KIND, Message, Obstruction, SpeedLimit, Trouble};
+pub use order::{Closure, FloorError, FloorOrder};
 pub(crate) use pace::Pace;
 pub use planner::{Aim, Heading, Move, Mover, Planner, PlannerSettings, Spacing};
 #[cfg(feature = "sim")]
@@ -110,9 +113,6 @@ pub(crate) use rules::Defect;
 pub use rules::Rules;
 pub use view::{FloorView, Holder};
 pub use walls::{Ground, Walls};
-
-pub(crate) use crate::message::traffic::{BodyNews, Intent, Obstruction, SpeedLimit, Trouble};
-pub use crate::orders::floor::{Closure, FloorError, FloorOrder};
 
 #[cfg(feature = "planted")]
 #[doc(hidden)]

@@ -7,15 +7,13 @@ use crate::config::Config;
 use crate::context::{Calendar, Context};
 use crate::ids::NodeId;
 use crate::ledger::fingerprint;
-use crate::message::Message;
-use crate::message::store::StoreMessage;
-use crate::message::traffic::{Answer, Intent, Report, Stamp, TrafficMessage};
+use crate::movement::message::{Answer, Intent, Message, Report, Stamp};
 use crate::movement::roadmap::discs_overlap;
 use crate::movement::{Follower, Footprint, Leader, Posture, RoadmapBuilder, Roster, Rules, Way};
 use crate::output::{Outbox, Output};
 use crate::place::Point;
 use crate::sorted::SortedMap;
-use crate::store::{Host, Store};
+use crate::store::{self, Host, Store, StoreMessage};
 use crate::task::Priority;
 use crate::time::Time;
 use crate::transport::Destination;
@@ -114,7 +112,7 @@ impl Hash for Frames {
     }
 }
 
-type Mail = Vec<(NodeId, StoreMessage)>;
+type Mail = Vec<(NodeId, Arc<[u8]>)>;
 
 /// Lets a node act. Adds its frames about floor to `frames`, and returns those of the store.
 fn act(node: usize, seconds: u64, frames: &mut Frames, what: impl FnOnce(&mut Context<'_>)) -> Mail {
@@ -134,19 +132,16 @@ fn act(node: usize, seconds: u64, frames: &mut Frames, what: impl FnOnce(&mut Co
     while let Some(output) = out.next() {
         let Output::Send(sent) = output else { continue };
         let Destination::Node(to) = sent.to else { continue };
-        let message = match wire::decode(&sent.frame, usize::MAX).unwrap() {
-            Message::Store(StoreMessage::Summary { .. }) => continue,
-            Message::Store(message) => {
-                mail.push((to, message));
-                continue;
+        if wire::extension(&sent.frame) == Some(store::KIND) {
+            if !matches!(decode(&sent.frame), StoreMessage::Summary { .. }) {
+                mail.push((to, sent.frame));
             }
-            Message::Traffic(message) => message,
-            _ => unreachable!("only a whole node sends that"),
-        };
-        frames.send(match message {
-            TrafficMessage::Report(report) => Content::Report(node - ROBOTS, report),
+            continue;
+        }
+        frames.send(match decode::<Message>(&sent.frame).unpacked() {
+            Message::Report(report) => Content::Report(node - ROBOTS, report),
             // Answers that grant the same count as one.
-            TrafficMessage::Answer(answer) => {
+            Message::Answer(answer) => {
                 let answer = Answer {
                     echo: None,
                     target: None,
@@ -158,6 +153,10 @@ fn act(node: usize, seconds: u64, frames: &mut Frames, what: impl FnOnce(&mut Co
         });
     }
     mail
+}
+
+fn decode<T: serde::de::DeserializeOwned>(frame: &[u8]) -> T {
+    wire::decode_extension(frame, usize::MAX).unwrap()
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -237,8 +236,8 @@ impl Witness {
     }
 
     fn read(&mut self, sender: &mut Witness, arrives: impl Fn(&StoreMessage) -> bool, frames: &mut Frames) {
-        for (to, message) in std::mem::take(&mut sender.mail) {
-            let from = id(sender.number);
+        for (to, frame) in std::mem::take(&mut sender.mail) {
+            let (from, message) = (id(sender.number), decode(&frame));
             if to == id(self.number) && arrives(&message) {
                 self.run(frames, |witness, host, cx| {
                     witness.store.handle(host, from, message, cx)
@@ -267,10 +266,10 @@ impl Witness {
                 self.leader
                     .step(self.leads.then_some(me), &roster, &mut self.store, cx);
                 self.store.step(host, cx);
-                let Some(Message::Store(message)) = cx.out.next_own() else {
+                let Some(frame) = cx.out.next_own_extension() else {
                     break;
                 };
-                self.store.handle(host, me, message, cx);
+                self.store.handle(host, me, decode(&frame), cx);
             }
             self.leader
                 .step(self.leads.then_some(me), &roster, &mut self.store, cx);

@@ -6,14 +6,13 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::time::Duration;
 
-use super::footprint::{Footprint, metres};
+use super::footprint::{Footprint, Size, metres};
 use super::roadmap::{Floor, Line, Roadmap, along, is_on};
 use super::walls::Walls;
 use crate::ability::{Abilities, Ability};
 use crate::computation::{Slicer, at_once};
 use crate::invalid::{Invalid, in_range, refuse};
 use crate::ledger::fingerprint;
-use crate::message::traffic::Size;
 use crate::place::{Place, Point};
 use crate::resource::Region;
 use crate::sorted::Sort;

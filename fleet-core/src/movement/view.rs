@@ -4,9 +4,9 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::time::Duration;
 
+use super::order::Closure;
 use crate::condition::Blockage;
 use crate::ids::RobotId;
-use crate::orders::floor::Closure;
 use crate::place::Point;
 
 /// Who holds which floor, by the table that a majority has stored. [`Node::floor`](crate::Node::floor) returns it.

@@ -16,8 +16,8 @@ mod admission;
 mod allocation;
 mod calls;
 mod charging;
-mod halts;
-mod link;
+pub(crate) mod halts;
+pub(crate) mod link;
 mod movement;
 mod orders;
 mod part;
@@ -48,20 +48,28 @@ use crate::strategy::Distributed;
 use crate::travel::Meter;
 use crate::urgency::PriorityScheme;
 
+pub use self::admission::bodies::StatedBody;
 pub use self::allocation::cut_off::CutOff;
 pub use self::allocation::estimates::{Estimate, EstimateError, EstimateId, EstimatedBid};
 pub use self::allocation::jobs::Job;
 pub(crate) use self::calls::turn;
 pub use self::link::drops::{DropCause, Drops};
 pub use self::orders::confirmation::{ConfirmationId, Subject};
+pub use self::orders::requests::{RobotStatus, TaskEnd, TaskStatus};
 pub use self::orders::task_change::{ChangeError, ChangeId};
 pub use self::replay::recording::{FrameCounts, Recording};
 pub use self::replay::{Replay, ReplayError};
 pub use self::robot::{Report, ReportError};
 pub use self::witnesses::succession::Succession;
-pub use crate::message::introduction::StatedBody;
 pub use crate::orders::ChargeError;
-pub use crate::orders::answers::{RobotStatus, TaskEnd, TaskStatus};
+// The simulator looks into the frames of these parts.
+#[cfg(feature = "sim")]
+pub(crate) use self::{
+    admission::short_introduction,
+    charging::charge,
+    orders::requests,
+    witnesses::{handover, identity, observer, succession},
+};
 
 /// One member of the fleet: a robot, a coordinator, or both in one.
 ///

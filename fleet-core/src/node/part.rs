@@ -1,11 +1,12 @@
 //! The shape that all parts of a node share.
 //!
-//! A part owns its state, and its fields are private to its own files. It has a method `receive` for its messages and a method `step` that runs
+//! A part owns its state, and its fields are private to its own files. It has a method `receive` for its frames and a method `step` that runs
 //! after every input. Their arguments differ from part to part, because each part gets only what it reads. A part that needs
 //! many things has a *handler*, a struct that borrows them for one call. If something must happen that is beyond the part, the
 //! method returns it, and the [routing](super::routing) carries it out.
 //!
-//! A part that the fleet does not use sends nothing, stores nothing and sets no timer.
+//! A part that the fleet does not use sends nothing, stores nothing and sets no timer. That is why earlier builds can still
+//! join such a fleet and open its journals.
 
 use alloc::vec::Vec;
 

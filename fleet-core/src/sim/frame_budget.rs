@@ -5,7 +5,7 @@ use super::mishap::Trouble;
 use crate::config::Config;
 use crate::ids::NodeId;
 use crate::ledger::Phase;
-use crate::message::Message;
+use crate::node::link::pieces::{self, Piece};
 use crate::output::Event;
 use crate::regime::{Mode, Strategy};
 use crate::sorted::SortedSet;
@@ -97,6 +97,6 @@ impl FrameBudget {
 
 /// The pieces of a message count as one frame.
 fn is_later_piece(frame: &[u8]) -> bool {
-    wire::name(frame) == Some("piece")
-        && matches!(wire::decode(frame, usize::MAX), Ok(Message::Piece(piece)) if piece.number > 0)
+    wire::extension(frame) == Some(pieces::KIND)
+        && wire::decode_extension(frame, usize::MAX).is_ok_and(|piece: Piece| piece.number > 0)
 }

@@ -9,6 +9,7 @@ use super::piloted::Piloted;
 use super::slot::Slot;
 use super::world::{Sim, SimEvent};
 use crate::ids::NodeId;
+use crate::message::KINDS;
 use crate::node::Node;
 use crate::node::turn::Turn;
 use crate::output::{Event, Output};
@@ -81,8 +82,10 @@ impl Sim {
 
     /// Whether the program there knows such frames.
     fn understands(&self, slot: usize, frame: &[u8]) -> bool {
+        let is_new = |kind: usize| ["introduction", "recall"].contains(&KINDS[kind]);
         let knows_all = !self.human_errors.asks || self.slots[slot].program.asks;
-        knows_all || !matches!(wire::name(frame), Some("introduction" | "recall"))
+        let is_short = wire::extension(frame) == Some(crate::node::short_introduction::KIND);
+        knows_all || !(is_short || wire::kind(frame).is_some_and(is_new))
     }
 
     /// Keeps a frame for a process that stands still. Whether it does.

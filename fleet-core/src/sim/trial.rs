@@ -367,7 +367,7 @@ impl Observer for Watch<'_> {
             } => {
                 self.frames_sent += u64::from(*recipients);
                 self.frames_lost += u64::from(*lost);
-                if crate::wire::name(frame) == Some("release") {
+                if crate::wire::kind(frame) == Some(11) {
                     self.coverage.count("task: not granted", 1);
                 }
             }

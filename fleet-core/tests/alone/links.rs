@@ -5,9 +5,9 @@ use std::time::Duration;
 use fleet_core::message::Forfeit;
 use fleet_core::sim::{Direction, Partition, Sim};
 use fleet_core::transport::SendError;
-use fleet_core::{Config, Event, Stop, StopReason, Strategy, Task, TaskId, TaskSpec, Time};
+use fleet_core::{Config, Euclidean, Event, Stop, StopReason, Strategy, Task, TaskId, TaskSpec, Time};
 
-use super::rig::{Fleet, Seen, config, id, place, setup, task};
+use super::rig::{Fleet, Seen, config, id, place, setup, submit, task};
 
 #[test]
 fn a_backlog_costs_no_lease_on_a_link_with_short_frames() {
@@ -139,7 +139,7 @@ fn idle_nodes_do_not_repeat_their_settings() {
         fleet.run(100);
         let mut kinds = std::collections::BTreeMap::<u8, (usize, usize)>::new();
         for (_, sent) in &fleet.sent {
-            let (frames, bytes) = kinds.entry(sent.frame[1]).or_default();
+            let (frames, bytes) = kinds.entry(sent.frame[8]).or_default();
             (*frames, *bytes) = (*frames + 1, *bytes + sent.frame.len());
         }
         let bytes: usize = kinds.values().map(|(_, bytes)| bytes).sum();
@@ -154,4 +154,19 @@ fn idle_nodes_do_not_repeat_their_settings() {
             "{bytes} and {least}"
         );
     }
+}
+
+#[test]
+fn a_task_with_a_name_travels_without_a_plain_copy() {
+    let mut fleet = Fleet::new().with_robots(5);
+    fleet.asks = true;
+    fleet.start(6);
+    fleet.run(30);
+    fleet.sent.clear();
+    fleet.order(5, &submit(task(1).named("the spill").unwrap()));
+    let end = fleet.ask(5, |node, now| {
+        node.ask_end(now, TaskId::from_u128(1), &mut Euclidean).unwrap()
+    });
+    assert!(end.is_some());
+    assert!(fleet.sent.iter().all(|(_, sent)| sent.frame[1] < 128));
 }

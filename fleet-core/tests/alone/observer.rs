@@ -67,7 +67,7 @@ fn an_observer_comes_sees_halts_and_goes() {
         fleet
             .sent
             .iter()
-            .filter(|(_, sent)| wire::name(&sent.frame) == Some("observer"))
+            .filter(|(_, sent)| sent.frame.starts_with(&[wire::VERSION, 85]))
             .count()
     };
     let before = to_laptop(&fleet);

@@ -129,7 +129,7 @@ fn an_order_without_a_majority_is_not_accepted_and_its_repeats_back_off() {
     let repeats = fleet
         .sent
         .iter()
-        .filter(|(from, sent)| *from == 4 && wire::name(&sent.frame) == Some("request"));
+        .filter(|(from, sent)| *from == 4 && sent.frame[7..].starts_with(&[wire::VERSION, 82]));
     assert!((3 * 30..3 * 35).contains(&repeats.count()));
 }
 

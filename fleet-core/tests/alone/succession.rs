@@ -205,7 +205,7 @@ fn only_allowed_robots_become_witnesses_or_are_believed() {
     fleet.kill(1);
     fleet.run(50);
     assert_eq!(fleet.witnesses(4), [2, 3, 5]);
-    let is_edition = |frame: &[u8]| wire::name(frame) == Some("succession") && frame[2] == 2;
+    let is_edition = |frame: &[u8]| frame[7..].starts_with(&[wire::VERSION, 81, 2]); // after the tag
     let told = fleet.sent.iter().rev().find(|(_, sent)| is_edition(&sent.frame));
     let frame = told.unwrap().1.frame.clone();
     let (_, mut identity) = fleet.folder(4);
@@ -430,7 +430,7 @@ fn robots_that_follow_changes_say_nothing_of_that_to_witnesses_that_do_not() {
         fleet
             .sent
             .iter()
-            .all(|(_, sent)| wire::name(&sent.frame) != Some("succession"))
+            .all(|(_, sent)| !sent.frame.starts_with(&[wire::VERSION, 81]))
     );
 }
 

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use fleet_core::message::KINDS;
 use fleet_core::node::Replay;
 use fleet_core::{
     Config, Driver, Euclidean, Event, MemoryNetwork, MemoryTransport, Node, NodeId, Robot, RobotId,
@@ -151,7 +152,7 @@ fn a_robot_that_is_lost_during_a_revision_gets_no_awards() {
     site.run(Duration::from_secs(2), |_| {});
     assert!(site.awards.len() >= 19, "{}", site.awards.len());
     while let Some(incoming) = lost.transport_mut().recv() {
-        assert_ne!(wire::name(&incoming.frame), Some("award"));
+        assert_ne!(wire::kind(&incoming.frame).map(|kind| KINDS[kind]), Some("award"));
     }
 }
 

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use fleet_core::ledger::Phase;
+use fleet_core::message::KINDS;
 use fleet_core::output::Outside;
 use fleet_core::travel::Euclidean;
 use fleet_core::{
@@ -50,6 +51,14 @@ pub(crate) fn task_id(k: u128) -> TaskId {
     TaskId::from_u128(k)
 }
 
+fn kind(frame: &[u8]) -> Option<&'static str> {
+    const SHORT_INTRODUCTION: u8 = 84;
+    let is_short = frame.get(8) == Some(&SHORT_INTRODUCTION);
+    wire::kind(frame)
+        .map(|kind| KINDS[kind])
+        .or(is_short.then_some("introduction"))
+}
+
 impl Script for Processes {
     type Key = usize;
 
@@ -57,7 +66,7 @@ impl Script for Processes {
         let (now, all) = (site.now, &mut site.script);
         match output {
             Output::Send(outgoing) => {
-                if let Some(kind) = wire::name(&outgoing.frame) {
+                if let Some(kind) = kind(&outgoing.frame) {
                     all.last.insert((place, kind), outgoing.frame.to_vec());
                 }
             }

@@ -4,7 +4,6 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use fleet_core::ledger::Entry;
-use fleet_core::message::{Between, Message};
 use fleet_core::travel::Euclidean;
 use fleet_core::{
     Ability, Action, Config, Event, Node, NodeId, Output, Phase, Place, Report, Robot, Stop, Strategy,
@@ -16,6 +15,8 @@ use crate::node::witnesses::{settings, witness};
 use crate::testbed::{Frame, Script, Testbed};
 
 const STRATEGIES: [Strategy; 3] = [Strategy::Centralized, Strategy::Distributed, Strategy::Hybrid];
+/// The kind of a frame with details.
+const DETAILED: u8 = 67;
 /// This robot is nearest to all tasks, and announces no action.
 const PLAIN: u128 = 1;
 const PICKER: u128 = 2;
@@ -50,11 +51,6 @@ fn order(k: u128, item: &str) -> Task {
 }
 
 const RESULTS: [&str; 2] = ["0: pick item=box", "2: pick item=box"];
-
-fn has_records(frame: &[u8]) -> bool {
-    let message = wire::decode(frame, usize::MAX);
-    matches!(message, Ok(Message::Witness(_, Between::Records { .. }, _)))
-}
 
 fn results(node: &Node, task: TaskId) -> Vec<String> {
     let results = node.results(task).iter();
@@ -118,8 +114,8 @@ impl Site {
         self.journals.insert(witness(k), journal);
     }
 
-    fn lose_records_to(&mut self, node: NodeId) {
-        self.lose = Box::new(move |_, to, frame| to == node && has_records(frame));
+    fn lose_details_to(&mut self, node: NodeId) {
+        self.lose = Box::new(move |_, to, frame| to == node && frame[1] == DETAILED);
     }
 
     fn heal(&mut self) {
@@ -199,11 +195,11 @@ fn only_a_robot_with_the_action_gets_it_and_all_witnesses_keep_its_results() {
 #[test]
 fn a_task_is_not_accepted_before_a_majority_has_its_name_and_actions() {
     let mut site = Site::new(3, Strategy::Centralized);
-    site.lose = Box::new(|_, _, frame| has_records(frame));
+    site.lose = Box::new(|_, _, frame| frame[1] == DETAILED);
     site.submit(0, order(1, "box")).unwrap();
     site.run(10);
     assert_eq!(site.accepted, [0; 0]);
-    site.lose_records_to(witness(2));
+    site.lose_details_to(witness(2));
     site.run(10);
     assert_eq!(site.accepted, [2, 2]);
 }
@@ -212,8 +208,8 @@ fn a_task_is_not_accepted_before_a_majority_has_its_name_and_actions() {
 fn of_two_tasks_that_differ_only_in_a_parameter_one_is_accepted() {
     let mut site = Site::new(3, Strategy::Centralized);
     site.set_taking(false);
-    // Only the third can make a majority.
-    site.lose_records_to(witness(2));
+    // The two witnesses have equal sums, and only the third can make a majority.
+    site.lose_details_to(witness(2));
     site.submit(0, order(1, "box")).unwrap();
     site.submit(1, order(1, "crate")).unwrap();
     site.run(10);
@@ -241,7 +237,9 @@ fn a_witness_that_does_not_hear_the_robot_has_the_results_when_it_reports_the_en
 #[test]
 fn heartbeats_bring_the_results_whose_reports_were_lost() {
     let mut site = Site::new(1, Strategy::Centralized);
-    site.lose = Box::new(|_, _, frame| wire::name(frame) == Some("report"));
+    site.lose = Box::new(|_, _, frame| {
+        wire::kind(frame).is_some_and(|kind| fleet_core::message::KINDS[kind] == "report")
+    });
     site.submit(0, order(1, "box")).unwrap();
     site.run(20);
     assert_eq!(site.done, [RESULTS]);

@@ -148,7 +148,7 @@ fn a_leader_that_has_missed_a_change_does_not_fail_the_task_by_its_old_deadline(
     fleet.lose = Box::new(|_, _, message| {
         matches!(
             message,
-            Message::Witness(_, fleet_core::message::Between::Records { .. }, _)
+            Message::Witness(_, fleet_core::message::Between::Records { .. })
         )
     });
     fleet.run(20.0);
@@ -159,7 +159,16 @@ fn a_leader_that_has_missed_a_change_does_not_fail_the_task_by_its_old_deadline(
 }
 
 #[test]
-fn a_change_is_refused_without_enough_witnesses() {
+fn a_change_is_refused_beside_a_robot_that_does_not_answer_and_without_enough_witnesses() {
+    let (mut fleet, two) = (on_its_way(), robot_id(2).node());
+    // The frames of changes count as empty releases here.
+    fleet.lose = Box::new(move |_, to, message| to == two && *message == Message::Release(Vec::new()));
+    assert_eq!(
+        change(&mut fleet, CHIEF, urgent()),
+        Err(ChangeError::EarlierBuild(two))
+    );
+    assert!(fleet.permit_of(1, 1));
+
     let mut fleet = Fleet::replicated(3, []);
     let mut spec = task(1, 5.0);
     spec.assurance = Assurance::BestEffort;

@@ -19,19 +19,9 @@ use crate::testbed::{Frame, Script, Testbed};
 /// The first witness, and often the only one.
 pub(crate) const CHIEF: NodeId = NodeId::from_u128(1000);
 
-/// The kinds of messages that the parts of a node exchange, and that tests of auctions and leases do not look at.
-const OF_PARTS: [&str; 10] = [
-    "store",
-    "commitment",
-    "change",
-    "reach",
-    "confirmation",
-    "briefing",
-    "halt",
-    "prices",
-    "estimate",
-    "progress",
-];
+/// The kinds of the frames that carry documents, commitments, changes of tasks, whom witnesses hear, confirmations,
+/// briefings, halts and progress.
+const EXTENSIONS: [u8; 10] = [65, 68, 74, 75, 76, 77, 78, 79, 80, 89];
 
 /// A message on its way: from, to, what.
 pub(crate) type Lose = Box<dyn FnMut(NodeId, NodeId, &Message) -> bool>;
@@ -81,9 +71,9 @@ pub(crate) fn task(k: u128, x: f64) -> TaskSpec {
     TaskSpec::new(task_id(k), vec![stop])
 }
 
-/// Whether a frame holds a message that tests can see, which those in [`OF_PARTS`] are not.
+/// Whether a frame holds a `Message`, which those of the kinds in [`EXTENSIONS`] do not.
 pub(crate) fn is_message(bytes: &[u8]) -> bool {
-    wire::name(bytes).is_none_or(|name| !OF_PARTS.contains(&name))
+    !EXTENSIONS.contains(&bytes[1])
 }
 
 impl Script for Rig {
@@ -393,5 +383,6 @@ pub(crate) fn number(task: TaskId) -> u128 {
 }
 
 pub(crate) fn name(message: &Message) -> &'static str {
-    wire::name(&wire::encode(message)).unwrap()
+    let kind = wire::kind(&wire::encode(message)).unwrap();
+    fleet_core::message::KINDS[kind]
 }

@@ -37,7 +37,6 @@ fn beat(ask: u32) -> Heartbeat {
         orders: Vec::new(),
         drain: (0, None),
         adrift: false,
-        results: Vec::new(),
     }
 }
 

@@ -634,7 +634,7 @@ fn the_first_format_of_commitments_is_read() {
     let Entry::Commitment(commitment) = &entry else {
         panic!("{entry:?}")
     };
-    assert_eq!(commitment.first_stop(), 0);
+    assert_eq!(entry.encode(), golden);
     assert_eq!(
         (commitment.task(), commitment.robot()),
         (Some(task_id(1)), robot_id(1))

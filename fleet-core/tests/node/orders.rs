@@ -92,7 +92,6 @@ fn a_robot_orders_nothing_of_what_it_does_not_claim() {
         orders: vec![(task_id(1), order)],
         drain: (0, None),
         adrift: false,
-        results: Vec::new(),
     };
     fleet.deliver(robot_id(1).node(), CHIEF, &Message::Heartbeat(forged));
     fleet.settle();

@@ -130,7 +130,6 @@ fn the_old_owner_changes_nothing_but_by_having_done_the_task() {
                 task: task_id(1),
                 epoch: old,
                 news,
-                results: Vec::new(),
             },
         );
         fleet.settle();
@@ -140,7 +139,6 @@ fn the_old_owner_changes_nothing_but_by_having_done_the_task() {
         task: task_id(1),
         epoch: old,
         news: News::Done,
-        results: Vec::new(),
     };
     fleet.deliver(from, CHIEF, &done);
     fleet.settle();

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use fleet_core::drive::recurring::{Missed, Recurring, Timetable};
+use fleet_core::recurring::{Missed, Recurring, Timetable};
 use fleet_core::{Euclidean, NodeId, Task, UtcTime};
 use rand::rngs::Xoshiro256PlusPlus;
 use rand::{RngExt, SeedableRng};

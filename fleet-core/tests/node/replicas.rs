@@ -204,7 +204,7 @@ fn a_loser_that_returns_late_does_not_count_as_done() {
     fleet.submit_at(CHIEF, task(1, 0.0)).unwrap();
     fleet.run(20.0);
     // Its own record is the first that the others hear of it.
-    fleet.lose = Box::new(|_, _, message| matches!(message, Message::Witness(_, Between::Since { .. }, _)));
+    fleet.lose = Box::new(|_, _, message| matches!(message, Message::Witness(_, Between::Since { .. })));
     fleet.wait(20.0, |fleet| fleet.is_over(1));
     assert_eq!(contents(&fleet, 1), [Task::new(task(1, 0.0)).unwrap()]);
     assert_eq!(times_told(&fleet, &Event::Displaced(task_id(1))), [0, 0, 1]);

@@ -29,7 +29,6 @@ fn a_lost_robot_is_not_brought_back_by_what_it_said_before() {
     let hello = Message::Hello {
         boot: 1,
         robot: fleet.robot(1).body().unwrap().clone(),
-        restriction: Default::default(),
     };
     fleet.run(2.0);
     let said = fleet.sent.clone();

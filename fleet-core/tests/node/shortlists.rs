@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use fleet_core::message::{Message, Shortlist};
+use fleet_core::message::{Message, Scope};
 use fleet_core::{Assurance, Config, Event, NodeId, Priority, Strategy, TaskSpec};
 
 use crate::node::distributed::choosing;
@@ -25,21 +25,17 @@ fn row(strategy: Strategy, witnesses: u128) -> Fleet {
     fleet
 }
 
-fn receivers(fleet: &Fleet, is_such: fn(&Message) -> bool) -> BTreeSet<NodeId> {
-    let sent = fleet.sent.iter().filter(|(.., message)| is_such(message));
+fn receivers(fleet: &Fleet, kind: &str) -> BTreeSet<NodeId> {
+    let sent = fleet.sent.iter().filter(|(.., message)| name(message) == kind);
     sent.map(|(_, to, _)| *to).collect()
 }
 
 fn is_shortlist(message: &Message) -> bool {
-    matches!(message, Message::Shortlist(_))
-}
-
-/// Whether a message tells of tasks, in a shortlist or by themselves.
-fn has_tasks(message: &Message) -> bool {
-    matches!(
-        message,
-        Message::Tasks { .. } | Message::Shortlist(Shortlist::Tasks(_))
-    )
+    match message {
+        Message::Tasks { scope, .. } => *scope == Some(Scope::SHORTLIST),
+        Message::Sign(sign) => sign.number == 0,
+        _ => false,
+    }
 }
 
 #[test]
@@ -53,11 +49,8 @@ fn only_near_robots_hear_of_a_task_and_of_its_bids() {
         fleet.wait(10.0, |fleet| fleet.is_over(1));
         assert_eq!(fleet.done, [(1, 3)]);
         let nodes = |robots: &[u128]| robots.iter().map(|k| robot_id(*k).node()).collect();
-        assert_eq!(receivers(&fleet, has_tasks), nodes(told));
-        assert_eq!(
-            receivers(&fleet, |message| name(message) == "bundles"),
-            nodes(rivals)
-        );
+        assert_eq!(receivers(&fleet, "tasks"), nodes(told));
+        assert_eq!(receivers(&fleet, "bundles"), nodes(rivals));
     }
 }
 
@@ -74,9 +67,9 @@ fn a_task_that_near_robots_leave_reaches_the_farthest_one() {
 
 #[test]
 fn a_robot_asks_again_for_a_lost_list_and_for_lost_content() {
-    for is_lost in [has_tasks, |message: &Message| name(message) == "compare"] {
+    for lost in ["tasks", "compare"] {
         let mut fleet = row(Strategy::Distributed, 1);
-        fleet.lose = Box::new(move |_, _, message| is_lost(message));
+        fleet.lose = Box::new(move |_, _, message| name(message) == lost);
         fleet.submit(task(1, 340.0));
         fleet.run(2.0);
         assert!(!fleet.is_owned(1));
@@ -94,7 +87,8 @@ fn the_next_leader_takes_over_before_robots_talk_to_all() {
         fleet.submit_at(next, task(1, 340.0)).unwrap();
         fleet.run(20.0);
         assert_eq!(fleet.done, [(1, 3)]);
-        assert!(fleet.sent.iter().all(|(.., message)| name(message) != "sign"));
+        let mut signs = fleet.sent.iter().filter(|(.., message)| name(message) == "sign");
+        assert!(signs.all(|(.., sign)| is_shortlist(sign)));
     }
 }
 
@@ -118,7 +112,7 @@ fn robots_without_any_witness_share_the_tasks_of_their_lists() {
     });
     fleet.run(2.0);
     fleet.split([CHIEF]);
-    let knows = |fleet: &Fleet| receivers(fleet, has_tasks).contains(&robot_id(8).node());
+    let knows = |fleet: &Fleet| receivers(fleet, "tasks").contains(&robot_id(8).node());
     assert!(!knows(&fleet));
     let claims = |event: &Event| matches!(event, Event::Awarded(_)).then_some(());
     fleet.wait(40.0, |fleet| {
@@ -129,7 +123,10 @@ fn robots_without_any_witness_share_the_tasks_of_their_lists() {
 #[test]
 fn a_shortlist_from_a_robot_is_ignored() {
     let mut fleet = row(Strategy::Distributed, 1);
-    let empty = Message::Shortlist(Shortlist::Tasks(Vec::new()));
+    let empty = Message::Tasks {
+        tasks: Vec::new(),
+        scope: Some(Scope::SHORTLIST),
+    };
     fleet.submit(task(1, 340.0));
     for _ in 0..20 {
         fleet.deliver(robot_id(8).node(), robot_id(3).node(), &empty);

@@ -1,6 +1,5 @@
 //! A body holds the resource that it stands in, with or without a lease.
 
-use fleet_core::message::KINDS;
 use fleet_core::resource::FreeError;
 use fleet_core::settings::Change;
 use fleet_core::travel::{PlaceError, Travel};
@@ -217,7 +216,7 @@ fn a_witness_that_never_gets_the_bodies_never_grants() {
     site.run(90);
     let has = |kind: &str| site.written.iter().any(|line| line.starts_with(kind));
     // It asks for the highest epoch, and nobody answers.
-    assert_eq!((has("frame 0103"), has("frame 0104")), (true, false));
+    assert_eq!((has("frame 400103"), has("frame 400104")), (true, false));
 }
 
 #[test]
@@ -335,14 +334,13 @@ fn a_robot_answers_many_questions_about_its_place_with_few_reports() {
     site.enter(IN_DOOR);
     site.run(1);
     site.of_bodies.clear();
-    let presence = KINDS.iter().position(|kind| *kind == "presence").unwrap() as u8;
-    let question = [wire::VERSION, presence, 1, 1, 0xa0, 0x96, 0x80, 1];
+    let question = [fleet_core::wire::VERSION, BODIES, 1, 1, 0xa0, 0x96, 0x80, 1];
     for _ in 0..50 {
         let robot = site.nodes.get_mut(&id(1)).unwrap();
         robot.handle_frame(site.now, id(101), &question, &mut Euclidean);
     }
     site.run(1);
-    let reports = site.of_bodies.iter().filter(|it| it.starts_with("frame 00"));
+    let reports = site.of_bodies.iter().filter(|it| it.starts_with("frame 4700"));
     let each = reports.count() / WITNESSES.len();
     assert!((1..=3).contains(&each), "{each}");
 }

@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use fleet_core::message::{Between, Message, News};
+use fleet_core::message::{Between, KINDS, Message, News};
 use fleet_core::sim::{Arrivals, Faults, Happening, Mishap, Observer, Setup, Sim, Trouble};
 use fleet_core::travel::Euclidean;
 use fleet_core::{
@@ -221,22 +221,19 @@ fn name(message: &Message) -> &'static str {
             ..
         } => "progress",
         Message::Report { news: News::Done, .. } => "done",
-        Message::Witness(_, Between::Digest(digest), _) if digest.number > 0 => "sign of life",
+        Message::Witness(_, Between::Digest(digest)) if digest.number > 0 => "sign of life",
         Message::Witness(
             _,
             Between::Records {
                 scope: None, echo, ..
             },
-            _,
         ) => match echo {
             true => "agree?",
             false => "agreed",
         },
-        Message::Witness(_, Between::Ended(_), _) => "agreed",
+        Message::Witness(_, Between::Ended(_)) => "agreed",
         Message::Witness(..) => "catching up",
-        // Witnesses compare their robots while these join.
-        Message::Reach(..) => "whom they hear",
-        message => wire::name(&wire::encode(message)).unwrap(),
+        message => KINDS[wire::kind(&wire::encode(message)).unwrap()],
     }
 }
 
@@ -246,7 +243,11 @@ impl Observer for Count {
             frame, recipients, ..
         } = happening
         {
-            let name = name(&wire::decode(frame, usize::MAX).unwrap());
+            // Witnesses compare their robots while these join.
+            let name = match frame[1] {
+                75 => "whom they hear",
+                _ => name(&wire::decode(frame, usize::MAX).unwrap()),
+            };
             *self.0.entry(name).or_default() += u64::from(*recipients);
         }
     }

@@ -79,7 +79,6 @@ fn digest() -> impl Strategy<Value = Digest> {
             ready,
             ended,
             sums,
-            statement: None,
         },
     )
 }

@@ -27,8 +27,8 @@ fn check(message: &Message) {
         Message::Bids(bids) | Message::Accept { bids, .. } | Message::Refuse { bids, .. } => {
             bids.iter().for_each(|(_, answer)| check_answer(answer));
         }
-        Message::Witness(_, Between::Records { records, .. }, _) => records.iter().for_each(check_record),
-        Message::Witness(_, Between::Memory { records, .. }, _) => {
+        Message::Witness(_, Between::Records { records, .. }) => records.iter().for_each(check_record),
+        Message::Witness(_, Between::Memory { records, .. }) => {
             records.iter().for_each(|(record, _)| check_record(record));
         }
         Message::Bundles(all) => {
@@ -45,10 +45,7 @@ fn check(message: &Message) {
 }
 
 fn check_task(task: &Task) {
-    assert_eq!(
-        task.with_spec(task.clone().into_spec()).map(Task::into_spec),
-        Ok(task.clone().into_spec())
-    );
+    assert_eq!(Task::new(task.clone().into_spec()).as_ref(), Ok(task));
 }
 
 fn check_record(record: &TaskRecord) {

@@ -1,7 +1,7 @@
 //! Tasks with names and actions as values and as bytes.
 
 use fleet_core::ledger::{Entry, TaskRecord};
-use fleet_core::message::{Between, Message};
+use fleet_core::message::{Between, KINDS, Message};
 use fleet_core::{Ability, Action, Place, Stop, Task, TaskId, TaskSpec, UtcTime, wire};
 use proptest::prelude::*;
 
@@ -14,7 +14,7 @@ fn plain() -> Task {
     Task::new(spec).unwrap()
 }
 
-pub(crate) fn small() -> Task {
+fn small() -> Task {
     let action = Action::new("pick")
         .unwrap()
         .with("a", true)
@@ -32,21 +32,18 @@ pub(crate) fn small() -> Task {
         .unwrap()
 }
 
-/// Version 1 has the need of the action; the task's own id in `after`; and in the note name, actions and note.
+/// The need of the action; the task's own id in `after`; and in the note name, actions and note.
 const TASK: &str = "1000000000000000000000000000000001 01 0102000000 000000 01 \
     0111726f626f742e616374696f6e2e7069636b 011000000000000000000000000000000001 00 000000 \
     25 01016e 0100047069636b 04 01610001 01620103 016302000000000000e03f 0164030178 0107";
 
 #[test]
-fn details_are_read_from_entries_of_version_1_and_travel_in_frames() {
+fn details_keep_their_bytes_in_entries_and_travel_in_frames() {
     let record = TaskRecord::new(small().into(), UtcTime::from_micros(0));
     let rest = postcard::to_vec(&(record.submitted, &record.state, record.order)).unwrap();
     let golden = format!("{TASK}{}", hex(&rest));
     let entry = Entry::Record(record.clone());
-    assert_eq!(
-        Entry::decode(&bytes(&format!("0100{golden}"))).as_ref(),
-        Ok(&entry)
-    );
+    assert_eq!(hex(&entry.encode()), hex(&bytes(&format!("0100{golden}"))));
     assert_eq!(Entry::decode(&entry.encode()), Ok(entry));
 
     let records = Between::Records {
@@ -54,9 +51,9 @@ fn details_are_read_from_entries_of_version_1_and_travel_in_frames() {
         scope: None,
         echo: true,
     };
-    let message = Message::Witness(0, records, Vec::new());
+    let message = Message::Witness(0, records);
     let frame = wire::encode(&message);
-    assert_eq!(wire::name(&frame), Some("witness"));
+    assert_eq!(wire::kind(&frame).map(|kind| KINDS[kind]), Some("witness"));
     assert_eq!(wire::decode(&frame, frame.len()), Ok(message));
 }
 
@@ -69,7 +66,7 @@ fn a_result_has_the_bytes_that_it_always_had() {
     };
     let read = (result.task(), result.stop(), result.epoch().count, result.text());
     assert_eq!(read, (TaskId::from_u128(1), 2, 3, "ok"));
-    assert_eq!(Entry::Result(result).encode()[1..], golden[1..]);
+    assert_eq!(Entry::Result(result).encode(), golden);
 }
 
 #[test]

@@ -9,7 +9,9 @@ use crate::wire::between::entry;
 use crate::wire::golden::{EPOCH, TASK, bytes, halt, hex, order, record, states};
 
 /// The version of the encoding.
-const VERSION: u8 = 2;
+const VERSION: u8 = 1;
+/// The version of a commitment whose robot began at a later stop.
+const WITH_FIRST_STOP: u8 = 2;
 
 fn entries() -> Vec<Entry> {
     let (task, epoch) = (TASK, EPOCH);
@@ -44,27 +46,19 @@ fn entries() -> Vec<Entry> {
 }
 
 #[test]
-fn entries_of_version_1_are_read_and_only_a_record_is_written_otherwise() {
+fn every_entry_has_the_bytes_that_it_always_had() {
     assert_eq!(GOLDEN.len(), entries().len());
     for (number, (entry, golden)) in entries().into_iter().zip(GOLDEN).enumerate() {
         let golden = bytes(golden);
-        let mut written = [&[VERSION], &golden[1..]].concat();
-        if let Entry::Record(record) = &entry {
-            // The task has two more fields, which are empty here.
-            let end = 2 + postcard::to_vec(&(*record.task).clone().into_spec())
-                .unwrap()
-                .len();
-            written.splice(end..end, [0, 0]);
-        }
-        assert_eq!(hex(&entry.encode()), hex(&written), "{entry:?}");
-        assert_eq!(&golden[..2], &[1, number as u8]);
+        assert_eq!(hex(&entry.encode()), hex(&golden), "{entry:?}");
+        assert_eq!(&golden[..2], &[VERSION, number as u8]);
         assert_eq!(Entry::decode(&golden), Ok(entry));
     }
 }
 
 #[test]
 fn an_entry_of_another_version_is_named() {
-    for version in (0..=u8::MAX).filter(|version| ![1, VERSION].contains(version)) {
+    for version in (0..=u8::MAX).filter(|version| ![VERSION, WITH_FIRST_STOP].contains(version)) {
         let mut bytes = bytes(GOLDEN[0]);
         bytes[0] = version;
         assert_eq!(Entry::decode(&bytes), Err(EntryError::Version(version)));
@@ -96,7 +90,7 @@ proptest! {
     }
 }
 
-/// The entries in version 1, in the order of their kinds, with two hexadecimal digits for each byte.
+/// Two hexadecimal digits a byte; the kinds in their order.
 const GOLDEN: &[&str] = &[
     // record
     "010010000000000000000000000000000001020200000000000000f03f00000000000000400280cab5ee010001ac02000001 \

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::fs;
 
 use fleet_core::ledger::Entry;
-use fleet_core::message::{Forfeit, News};
-use fleet_core::{Alone, Assurance, OnLoss, Place, Priority, Task};
+use fleet_core::message::Message;
+use fleet_core::{Alone, Assurance, OnLoss, Place, Priority};
 use proptest::prelude::*;
 use proptest::strategy::ValueTree;
 use proptest::test_runner::TestRunner;
@@ -13,16 +13,12 @@ use serde_reflection::{ContainerFormat, Format, FormatHolder, Samples, Tracer, T
 
 use crate::formats::{Types, recorded};
 use crate::wire::between::entry;
-use crate::wire::details::small;
-use crate::wire::golden::EPOCH;
+use crate::wire::messages::message;
 
-/// Random entries that are looked at: each variant of each type is among this many.
+/// Random messages and entries that are looked at: each variant of each type is among this many.
 const SAMPLES: usize = 4_000;
 
-/// The types that `old_formats` reads with copies of its own. Its tests have their recorded bytes.
-const FROZEN: [&str; 2] = ["Commitment", "TaskRecord"];
-
-/// The format of the journal entries of this build.
+/// The format of the journal entries of this build. Messages only help to find the variants of the types that they share.
 fn current() -> Types {
     let config = TracerConfig::default()
         .record_samples_for_structs(true)
@@ -31,23 +27,14 @@ fn current() -> Types {
     let (mut tracer, mut samples) = (Tracer::new(config), Samples::new());
     let mut runner = TestRunner::deterministic();
     for _ in 0..SAMPLES {
+        let message = message().new_tree(&mut runner).unwrap().current();
+        tracer.trace_value(&mut samples, &message).unwrap();
         let entry = entry().new_tree(&mut runner).unwrap().current();
         tracer.trace_value(&mut samples, &entry).unwrap();
     }
-    // No random task has details or a revision.
-    let (detailed, revision) = (
-        small().with_heading(0, 0.5).unwrap(),
-        postcard::to_vec(&EPOCH).unwrap(),
-    );
-    let mut bytes = postcard::to_vec(&detailed).unwrap();
-    bytes.splice(bytes.len() - 1.., [&[1], &revision[..]].concat());
-    tracer
-        .trace_value(&mut samples, &postcard::from_bytes::<Task>(&bytes).unwrap())
-        .unwrap();
-    // Reading names all variants, so that one that no random entry has is found; but not those within a task, which is
+    // Reading names all variants, so that one that no random message has is found; but not those within a task, which is
     // only read whole.
-    tracer.trace_type::<Forfeit>(&samples).unwrap();
-    tracer.trace_type::<News>(&samples).unwrap();
+    tracer.trace_type::<Message>(&samples).unwrap();
     tracer.trace_type::<Entry>(&samples).unwrap();
     tracer.trace_type::<Alone>(&samples).unwrap();
     tracer.trace_type::<Assurance>(&samples).unwrap();
@@ -55,7 +42,7 @@ fn current() -> Types {
     tracer.trace_type::<Place>(&samples).unwrap();
     tracer.trace_type::<Priority>(&samples).unwrap();
     let types = tracer.registry();
-    let mut all = types.expect("random entries must have all variants: add the new one to them");
+    let mut all = types.expect("random messages and entries must have all variants: add the new one to them");
     let (mut stored, mut names) = (BTreeMap::new(), vec!["Entry".to_owned()]);
     while let Some(name) = names.pop() {
         let Some(container) = all.remove(&name) else {
@@ -98,8 +85,7 @@ fn changed(old: &Types, new: &Types) -> Vec<String> {
 #[test]
 fn types_in_journals_only_get_variants_at_their_end() {
     let current = current();
-    for (name, mut recorded) in recorded() {
-        recorded.0.retain(|name, _| !FROZEN.contains(&name.as_str()));
+    for (name, recorded) in recorded() {
         let changed = changed(&recorded, &current);
         assert!(
             changed.is_empty(),

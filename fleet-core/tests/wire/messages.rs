@@ -248,7 +248,6 @@ fn heartbeat() -> impl Strategy<Value = Heartbeat> {
                 orders,
                 drain,
                 adrift,
-                results: Vec::new(),
             }
         },
     )
@@ -340,11 +339,7 @@ fn refuse() -> impl Strategy<Value = Message> {
 
 pub(crate) fn message() -> impl Strategy<Value = Message> {
     prop_oneof![
-        (any::<u32>(), robot()).prop_map(|(boot, robot)| Message::Hello {
-            boot,
-            robot,
-            restriction: Default::default()
-        }),
+        (any::<u32>(), robot()).prop_map(|(boot, robot)| Message::Hello { boot, robot }),
         heartbeat().prop_map(Message::Heartbeat),
         heard().prop_map(Message::Heard),
         vec(lot(), 0..3).prop_map(Message::Announce),
@@ -357,21 +352,12 @@ pub(crate) fn message() -> impl Strategy<Value = Message> {
             bids
         }),
         refuse(),
-        (task_id(), epoch(), news()).prop_map(|(task, epoch, news)| Message::Report {
-            task,
-            epoch,
-            news,
-            results: Vec::new()
-        }),
+        (task_id(), epoch(), news()).prop_map(|(task, epoch, news)| Message::Report { task, epoch, news }),
         (task_id(), epoch()).prop_map(|(task, epoch)| Message::Noted { task, epoch }),
         (task_id(), epoch()).prop_map(|(task, epoch)| Message::Cancel { task, epoch }),
         (task_id(), epoch()).prop_map(|(task, epoch)| Message::Return { task, epoch }),
         vec((task_id(), epoch()), 0..4).prop_map(Message::Release),
-        (any::<u32>(), between()).prop_map(|(edition, between)| Message::Witness(
-            edition,
-            between,
-            Vec::new()
-        )),
+        (any::<u32>(), between()).prop_map(|(edition, between)| Message::Witness(edition, between)),
         vec(halt(), 0..4).prop_map(Message::Halts),
         (
             vec(record(), 0..3),

@@ -135,7 +135,7 @@ pub(crate) fn to_neighbours() -> impl Strategy<Value = Message> {
         vec(numbered(), 0..4).prop_map(|bundles| Message::Compare(Compare::Missed(bundles))),
         regime().prop_map(Message::Regime),
         cells().prop_map(Message::Cells),
-        vec(task_id(), 0..4).prop_map(|tasks| Message::Advice { tasks }),
+        (vec(task_id(), 0..4), any::<bool>()).prop_map(|(tasks, idle)| Message::Advice { tasks, idle }),
         introduction().prop_map(Message::Introduction),
     ]
 }
@@ -149,18 +149,16 @@ fn introduction() -> impl Strategy<Value = Introduction> {
     });
     let setting = (".{0,9}", vec(any::<u8>(), 0..9)).prop_map(|(key, value)| Setting { key, value });
     let process = (option::of(any::<u64>()), any::<[u32; 2]>(), any::<[bool; 2]>());
-    (
-        process,
-        any::<Option<[u8; 8]>>(),
-        vec(setting, 0..3),
-        option::of(answer),
+    (process, any::<(u8, u8)>(), vec(setting, 0..3), option::of(answer)).prop_map(
+        |((process, [boot, ask], [inside, blank]), versions, settings, answer)| Introduction {
+            process,
+            boot,
+            inside,
+            ask,
+            blank,
+            versions,
+            settings,
+            answer,
+        },
     )
-        .prop_map(
-            |((process, [boot, ask], [inside, blank]), shared, settings, answer)| {
-                let mut own = Introduction::default();
-                (own.process, own.boot, own.inside, own.ask, own.blank) = (process, boot, inside, ask, blank);
-                (own.shared, own.settings, own.answer) = (shared, settings, answer);
-                own
-            },
-        )
 }

@@ -3,7 +3,7 @@
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
-use fleet_core::drive::recurring::Recurring;
+use fleet_core::recurring::Recurring;
 use fleet_core::settings::FleetSettings;
 use fleet_core::{Node, Turn, UtcTime};
 pub(crate) use fleet_site::rounds::Round;

@@ -16,6 +16,17 @@ use crate::report::{AuctionStory, BidStory, FleetEventKind, RobotState};
 /// Length of the intervals in which messages are counted, in seconds.
 pub(super) const INTERVAL: f64 = 10.0;
 
+/// Frames about resources, loads, settings and updates have no kind of their own. They count as one more kind.
+const KIND_COUNT: usize = KINDS.len() + 1;
+
+pub(super) fn kind_name(kind: usize) -> &'static str {
+    KINDS.get(kind).unwrap_or(&"other")
+}
+
+fn kind_of(frame: &[u8]) -> usize {
+    wire::kind(frame).unwrap_or(KINDS.len())
+}
+
 /// While a body goes on with what it does, its charge is kept at most once in this many seconds.
 const CHARGE_INTERVAL: f64 = 30.0;
 
@@ -34,9 +45,9 @@ pub struct RunLog {
     pub(super) tasks: BTreeMap<TaskId, usize>,
     pub(super) bodies: Vec<BodyLog>,
     pub(super) lifecycles: Vec<Lifecycle>,
-    pub(super) kinds: [Traffic; KINDS.len()],
+    pub(super) kinds: [Traffic; KIND_COUNT],
     /// Messages sent, by kind, and lost, in each interval.
-    pub(super) intervals: Vec<([u32; KINDS.len()], u32)>,
+    pub(super) intervals: Vec<([u32; KIND_COUNT], u32)>,
     pub(super) notes: Vec<(f64, Note)>,
     pub(super) awards: u64,
     stories: bool,
@@ -182,7 +193,7 @@ impl RunLog {
             tasks: cast.tasks.iter().map(|named| named.task.id()).zip(0..).collect(),
             bodies: vec![BodyLog::new(); cast.robots.len()],
             lifecycles: vec![Lifecycle::default(); cast.tasks.len()],
-            kinds: [Traffic::default(); KINDS.len()],
+            kinds: Default::default(),
             intervals: Vec::new(),
             notes: Vec::new(),
             awards: 0,
@@ -280,21 +291,19 @@ impl RunLog {
 
     /// Counts a frame that arrived.
     pub fn delivered(&mut self, frame: &[u8]) {
-        if let Some(kind) = wire::kind(frame) {
-            self.kinds[kind].delivered += 1;
-        }
+        self.kinds[kind_of(frame)].delivered += 1;
     }
 
     /// Counts a frame that was sent to this many `recipients`, of whose copies this many were `lost`.
     pub fn sent(&mut self, now: f64, frame: &[u8], recipients: u32, lost: u32) {
-        let Some(kind) = wire::kind(frame) else { return };
+        let kind = kind_of(frame);
         let traffic = &mut self.kinds[kind];
         traffic.sent += 1;
         traffic.lost += u64::from(lost);
         traffic.bytes += frame.len() as u64 * u64::from(recipients);
         let interval = (now / INTERVAL) as usize;
         if self.intervals.len() <= interval {
-            self.intervals.resize(interval + 1, ([0; KINDS.len()], 0));
+            self.intervals.resize(interval + 1, ([0; KIND_COUNT], 0));
         }
         self.intervals[interval].0[kind] += 1;
         self.intervals[interval].1 += lost;

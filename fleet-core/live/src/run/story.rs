@@ -1,12 +1,11 @@
 //! Builds the report of a run.
 
 use fleet_core::ledger::Phase;
-use fleet_core::message::KINDS;
 use fleet_core::output::{Reopened, StopReason};
 use fleet_core::travel::GridMap;
 use fleet_core::{Decline, Mode, Point, RobotId, Stop, Task, TaskId, Terms, UtcTime};
 
-use super::log::{BodyLog, Cast, Doing, INTERVAL, Lifecycle, Note, RunLog, Step};
+use super::log::{BodyLog, Cast, Doing, INTERVAL, Lifecycle, Note, RunLog, Step, kind_name};
 use super::resources::ResourceFigures;
 use super::results::Results;
 use super::rows::clock;
@@ -430,7 +429,7 @@ fn message_series(log: &RunLog) -> MessageSeries {
     let intervals = &log.intervals;
     let used = (0..log.kinds.len()).filter(|kind| log.kinds[*kind].sent > 0);
     let count = |kind: usize| MessageCount {
-        name: KINDS[kind].into(),
+        name: kind_name(kind).into(),
         count: intervals
             .iter()
             .map(|(counts, _)| f64::from(counts[kind]))
@@ -450,7 +449,7 @@ fn message_table(log: &RunLog) -> Vec<MessageRow> {
         .enumerate()
         .filter(|(_, traffic)| traffic.sent > 0);
     let row = |(kind, traffic): (usize, &super::log::Traffic)| MessageRow {
-        kind: KINDS[kind].into(),
+        kind: kind_name(kind).into(),
         sent: traffic.sent,
         delivered: traffic.delivered,
         lost: traffic.lost,

@@ -70,7 +70,7 @@ fn message(to: &mut impl Write, frame: &[u8]) -> io::Result<()> {
         .flat_map(|byte| [digit(byte >> 4), digit(byte & 15)])
         .collect();
     line.push(b'\n');
-    write!(to, "{} ", wire::name(frame).unwrap_or("?"))?;
+    write!(to, "{} ", wire::kind(frame).map_or("?", |kind| KINDS[kind]))?;
     to.write_all(&line)
 }
 

@@ -126,7 +126,7 @@ impl Task {
         Task(self.0, self.1, revision.map(Box::new))
     }
 
-    /// Whether both are the same task, of which one may be stored without its name and actions.
+    /// Whether both are the same task, of which one may have come through an earlier build.
     pub(crate) fn matches(&self, other: &Task) -> bool {
         self.has_spec_of(other) && (self.1 == other.1 || self.1.is_none() || other.1.is_none())
     }

@@ -10,6 +10,7 @@ use alloc::string::ToString;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::fmt;
+use core::hash::{Hash, Hasher};
 use core::time::Duration;
 
 use serde::{Deserialize, Serialize};
@@ -255,8 +256,16 @@ impl TaskSpec {
 /// assert_eq!(Task::new(nowhere).unwrap_err().to_string(), "stops: must not be empty");
 /// # Ok::<(), fleet_core::Invalid>(())
 /// ```
-#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Task(TaskSpec, Option<Arc<Details>>, Option<Box<Epoch>>);
+
+/// Only the plain fields and a revision count. Witnesses compare hashes, also with builds that know no names and actions.
+impl Hash for Task {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        self.0.hash(state);
+        self.2.iter().for_each(|revision| revision.hash(state));
+    }
+}
 
 impl Task {
     /// Creates the task that `spec` describes, and checks its fields.
@@ -458,7 +467,7 @@ impl Task {
         found.map(|(_, heading)| heading.0)
     }
 
-    /// Gives a stop its [`heading`](Self::heading).
+    /// Gives a stop its [`heading`](Self::heading). A fleet takes such a task only if all of its nodes know headings.
     ///
     /// # Errors
     /// If the task has no such stop, or the angle is more than a full turn.
@@ -478,7 +487,8 @@ impl Task {
     /// `stops`. Pass the number of all stops, unless one of them cannot be undone.
     ///
     /// The robot keeps the task. Afterwards it returns to the first stop that it has not finished, and begins the work
-    /// there anew. It never leaves while it carries a load, or once the next stop picks one up or puts one down.
+    /// there anew. It never leaves while it carries a load, or once the next stop picks one up or puts one down. A fleet
+    /// takes such a task only if all of its nodes know interruptions.
     ///
     /// # Errors
     /// If the task has fewer stops, or has a team, whose other robots would have to wait.
@@ -496,7 +506,7 @@ impl Task {
         Task::detailed(spec, self.1.as_deref().cloned().unwrap_or_default())
     }
 
-    /// Returns whether the task needs the ability of an action that none of its stops has.
+    /// Returns whether the task needs the ability of an action that none of its stops has. An earlier build or
     /// [`into_spec`](Self::into_spec) has dropped the action then. No robot takes such a task.
     pub fn lacks_actions(&self) -> bool {
         self.lost_action().is_some()
@@ -518,7 +528,12 @@ impl Task {
         self.1.as_deref()
     }
 
-    /// The task without its name, actions and headings, which a plan does not need.
+    /// Leaves what an earlier build knows of the task.
+    pub(crate) fn drop_details(&mut self) {
+        self.1 = None;
+    }
+
+    /// The task as an earlier build knows it.
     pub(crate) fn without_details(task: &Arc<Task>) -> Arc<Task> {
         match task.has_details() {
             true => Arc::new(Task(task.0.clone(), None, task.2.clone())),
@@ -537,7 +552,7 @@ impl Task {
         is_more
     }
 
-    pub(crate) fn detailed(mut spec: TaskSpec, details: Details) -> Result<Task, Invalid> {
+    fn detailed(mut spec: TaskSpec, details: Details) -> Result<Task, Invalid> {
         let details = details.checked(spec.stops.len())?;
         if details.interruptible > 0 && !spec.team.is_empty() {
             return refuse("interruptible", "is not possible for a task of a team");

@@ -4,21 +4,21 @@ mod braking;
 mod route;
 mod whereabouts;
 
+use alloc::vec::Vec;
 use core::time::Duration;
 
 use self::braking::BrakingEstimate;
 pub(crate) use self::route::Path;
 use self::route::Route;
 use self::whereabouts::Whereabouts;
-use super::footprint::Footprint;
+use super::footprint::{Footprint, Size};
+use super::message::{Answer, Claim, ClaimId, Intent, Message, Report, Stamp, Target};
 use crate::context::Context;
 use crate::ids::{NodeId, scramble};
-use crate::message::traffic::{Answer, Claim, ClaimId, Intent, Report, Stamp, Target, TrafficMessage};
 use crate::output::Event;
 use crate::place::Point;
 use crate::planted::{self, Bug};
 use crate::time::{Repeat, Time};
-use crate::transport::Class;
 
 /// What the robot loop knows of the body.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Hash, Debug)]
@@ -74,6 +74,10 @@ pub(crate) struct Follower {
     latest: Option<ClaimId>,
     is_barred: bool,
     whereabouts: Whereabouts,
+    /// Whether a witness could not read a table with sightings.
+    pub(crate) hides_sightings: bool,
+    /// The witnesses of an earlier build. They take all robots for one size, and would drop a report with another.
+    pub(crate) earlier: Vec<NodeId>,
     target: Option<Target>,
     /// A person may remove a robot that is silent. So the robot moves only for a lease after a report that was answered.
     lease_end: Time,
@@ -122,7 +126,8 @@ impl Follower {
         else {
             return Some(if self.has_strayed { Way::Strayed } else { Way::Wait });
         };
-        let has_room = route.is_docked() || !posture.footprint.size.needs_dock();
+        let is_earlier = self.leader.is_some_and(|leader| self.earlier.contains(&leader));
+        let has_room = route.is_docked() || !posture.footprint.size.needs_dock() || is_earlier;
         let way = match (self.target().map(|target| target.vertex), route.end_reached()) {
             (Some(None), _) => Way::NoVertex,
             (Some(vertex), Some(end)) if vertex == Some(end) && has_room => Way::Arrived,
@@ -286,7 +291,11 @@ impl Follower {
                 .as_ref()
                 .is_some_and(|holding| holding.route.is_some() || is_near(holding))
         };
-        let sightings = self.whereabouts.sightings(covers);
+        let sightings = if self.hides_sightings {
+            [None; 2]
+        } else {
+            self.whereabouts.sightings(covers)
+        };
         let claim = self.holding.as_ref().map(|holding| Claim {
             id: holding.id,
             at: holding.at,
@@ -332,6 +341,7 @@ impl Follower {
             claim,
             size,
             sightings,
+            reads_limits: None,
         };
         let is_repeat = !is_new && !self.is_answered;
         (self.sent, self.is_answered) = (Some(report), false);
@@ -408,8 +418,10 @@ impl Follower {
     }
 
     fn repeat(&self, to: NodeId, cx: &mut Context<'_>) {
-        if let Some(report) = self.sent {
-            cx.out.send(to, Class::Control, TrafficMessage::Report(report));
+        let Some(mut report) = self.sent else { return };
+        if self.earlier.contains(&to) {
+            report.size = Size::default();
         }
+        Message::of_report(report).send(to, cx);
     }
 }

@@ -5,8 +5,8 @@ use alloc::vec::Vec;
 
 use ordered_float::OrderedFloat;
 
-use crate::message::traffic::{SpeedLimit, Steps};
 use crate::movement::footprint::metres;
+use crate::movement::message::{SpeedLimit, Steps};
 use crate::movement::roadmap::{Line, along, is_on, share_of};
 use crate::place::Point;
 
@@ -290,7 +290,7 @@ impl Route {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::message::traffic::Step;
+    use crate::movement::message::Step;
 
     #[test]
     fn a_noisy_pose_at_a_corner_skips_no_way_that_comes_back_there() {

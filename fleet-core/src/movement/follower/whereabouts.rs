@@ -4,8 +4,8 @@ use alloc::vec::Vec;
 
 use ordered_float::OrderedFloat;
 
-use crate::message::traffic::{Sightings, Steps};
 use crate::movement::footprint::{Footprint, metres};
+use crate::movement::message::{Sightings, Steps};
 use crate::movement::roadmap::is_on;
 use crate::place::Point;
 use crate::planted::{self, Bug};

@@ -6,10 +6,10 @@ use super::booking::{Action, Body, Move};
 use super::spots::Spots;
 use super::squares::Capsule;
 use crate::movement::kinds::Kinds;
+use crate::movement::order::Closure;
 use crate::movement::planner::Bars;
 use crate::movement::roadmap::Line;
 use crate::movement::table::{Base, Table};
-use crate::orders::floor::Closure;
 use crate::place::Point;
 
 /// A robot gets between the lanes and a point beside them over one of this many vertices.

@@ -9,7 +9,7 @@ use super::layout::Bottleneck;
 use super::robots::Robots;
 use super::router::Router;
 use super::trip::{Errand, State, Trip};
-use crate::message::traffic::Intent;
+use crate::movement::message::Intent;
 use crate::movement::roadmap::Floor;
 use crate::movement::table::Position;
 use crate::movement::ways::lanes_to_nearest;

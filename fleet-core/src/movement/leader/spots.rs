@@ -4,7 +4,7 @@ use alloc::vec::Vec;
 use core::time::Duration;
 
 use crate::ids::RobotId;
-use crate::message::traffic::Obstruction;
+use crate::movement::message::Obstruction;
 use crate::movement::roadmap::{Floor, Line, Roadmap, is_on};
 use crate::movement::rules::Rules;
 use crate::movement::table::{Base, Step};

@@ -7,13 +7,12 @@ use core::time::Duration;
 use super::robots::{Robots, Tracked};
 use crate::context::Context;
 use crate::ids::{NodeId, RobotId, scramble};
-use crate::message::traffic::{Answer, Claim, Intent, Target, TrafficMessage};
+use crate::movement::message::{Answer, Claim, Intent, Message, Target};
 use crate::movement::rules::Rules;
 use crate::movement::table::{Base, Entry, Log, Table};
 use crate::output::Event;
 use crate::planted::{self, Bug};
 use crate::store::{self, Document, Outcome, Store, WriteError, WriteId};
-use crate::transport::Class;
 
 /// All changes of this time share one write.
 pub(super) const ROUND: Duration = Duration::from_millis(50);
@@ -223,7 +222,8 @@ impl Term {
                 .and_then(|base| base.told(rules)),
             pace,
         };
-        cx.out
-            .send(robot.node(), Class::Control, TrafficMessage::Answer(answer));
+        for message in Message::of_answer(answer, tracked.report.and_then(|report| report.reads_limits)) {
+            message.send(robot.node(), cx);
+        }
     }
 }

@@ -9,10 +9,10 @@ use crate::config::Config;
 use crate::ids::RobotId;
 use crate::movement::footprint::metres;
 use crate::movement::kinds::Kinds;
+use crate::movement::order::Closure;
 use crate::movement::roadmap::{Line, discs_overlap};
 use crate::movement::table::{Base, Table};
 use crate::movement::ways::fewest_lanes;
-use crate::orders::floor::Closure;
 use crate::sorted::{SortedMap, SortedSet};
 use crate::time::Time;
 

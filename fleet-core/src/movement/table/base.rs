@@ -7,8 +7,8 @@ use alloc::vec::Vec;
 use core::iter;
 use core::num::NonZeroU16;
 
-use crate::message::traffic::{self, ClaimId, Size, SpeedLimit, Steps};
-use crate::movement::footprint::metres;
+use crate::movement::footprint::{Size, metres};
+use crate::movement::message::{self, ClaimId, SpeedLimit, Steps};
 use crate::movement::roadmap::{Floor, Line, Roadmap, along, discs_overlap, is_on, nearest_on};
 use crate::movement::rules::Rules;
 use crate::place::Point;
@@ -361,7 +361,7 @@ impl Base {
 
     /// The base as its robot hears of it.
     pub(in crate::movement) fn told(&self, rules: &Rules) -> Option<Steps> {
-        let step = |(from, step): (Point, &Step)| traffic::Step {
+        let step = |(from, step): (Point, &Step)| message::Step {
             points: [&step.bends[..], &[step.end.point]].concat(),
             by_lift: step.by_lift,
             leeway: step.leeway,

@@ -6,11 +6,11 @@ use serde::Deserialize;
 
 use super::base::{Base, Position, Step};
 use super::{Head, Table};
-use crate::bytes::decode;
+use crate::agreement::decode;
 use crate::ids::RobotId;
-use crate::message::traffic::Size;
+use crate::movement::footprint::Size;
+use crate::movement::order::Closure;
 use crate::movement::rules::Rules;
-use crate::orders::floor::Closure;
 use crate::place::Point;
 use crate::sorted::{SortedMap, SortedSet};
 

@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 use super::base::Discs;
 use super::coding::StoredBase;
 use super::{Base, Head, Table, earlier};
-use crate::bytes::{decode, encode};
+use crate::agreement::{decode, encode};
 use crate::ids::{RobotId, scramble};
 use crate::movement::rules::Rules;
 use crate::planted::{self, Bug};

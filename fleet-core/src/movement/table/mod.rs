@@ -13,10 +13,10 @@ use serde::{Deserialize, Serialize};
 
 pub(super) use self::base::{Base, Position, Step};
 pub(super) use self::log::{Entry, Log};
+use super::message::ClaimId;
+use super::order::Closure;
 use super::rules::Rules;
 use crate::ids::RobotId;
-use crate::message::traffic::ClaimId;
-use crate::orders::floor::Closure;
 use crate::sorted::{SortedMap, SortedSet};
 
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]

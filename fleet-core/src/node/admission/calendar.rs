@@ -1,13 +1,12 @@
 //! What time it is for people, which a node must be told.
 
-use super::clocks::Clocks;
+use super::clocks::{Clocks, Reading};
 use super::process::Process;
 use crate::config::Config;
 use crate::context::{CALENDARS_AGREE, Calendar, Context};
 use crate::coordinator::Coordinator;
 use crate::ids::{NodeId, TaskId};
-use crate::message::introduction::Reading;
-use crate::message::{Between, Introduction, Message, Shortlist};
+use crate::message::{Between, Introduction, Message};
 use crate::output::{Event, Outbox};
 use crate::task::Task;
 use crate::time::{Time, UtcTime};
@@ -49,7 +48,7 @@ impl Timekeeper<'_> {
         if !self.me.gate.asks() || !self.calendar.is_set() {
             return false;
         }
-        let Some(reading) = other.calendar else {
+        let Some(reading) = Reading::among(&other.settings) else {
             return false;
         };
         let shown = match (self.config.is_witness(self.me.id), other.inside) {
@@ -103,7 +102,7 @@ impl Timekeeper<'_> {
 
 /// What this node tells others of its calendar, in answer to `question` if there is one.
 pub(crate) fn reading(calendar: Calendar, now: Time, question: Option<&Introduction>) -> Option<Reading> {
-    let question = question.and_then(|other| other.calendar);
+    let question = question.and_then(|other| Reading::among(&other.settings));
     calendar.is_set().then(|| Reading {
         own: calendar.own_at(now),
         fleet: calendar.at(now).utc,
@@ -120,11 +119,11 @@ pub(crate) fn see_times(calendar: &mut Calendar, message: &Message, cx: &mut Con
     let found = match message {
         Message::Announce(lots) => lots.iter().find_map(|lot| timed(&lot.task)),
         Message::Award(award) => timed(&award.lot.task),
-        Message::Tasks { tasks, .. } | Message::Shortlist(Shortlist::Tasks(tasks)) => {
+        Message::Tasks { tasks, .. } => {
             let mut content = tasks.iter().filter_map(|posting| posting.content.as_ref());
             content.find_map(|(task, _)| timed(task))
         }
-        Message::Witness(_, Between::Records { records, .. }, _) => {
+        Message::Witness(_, Between::Records { records, .. }) => {
             records.iter().find_map(|record| timed(&record.task))
         }
         _ => None,

@@ -5,13 +5,18 @@
 //! answer repeats when the question was sent, which limits the reading from above too. A node changes its idea of
 //! another calendar only as far as these limits force it to. So a slow network makes no calendar look wrong.
 
+use alloc::string::ToString;
 use alloc::vec::Vec;
 use core::cmp::Reverse;
 use core::time::Duration;
 
+use serde::{Deserialize, Serialize};
+
+use crate::agreement::{self, CALENDAR};
 use crate::config::Config;
 use crate::context::{CALENDARS_AGREE, ahead_of};
 use crate::ids::NodeId;
+use crate::message::Setting;
 use crate::node::part::Part;
 use crate::sorted::SortedMap;
 use crate::time::{Repeat, Time, UtcTime};
@@ -21,6 +26,32 @@ use crate::time::{Repeat, Time, UtcTime};
 const ASK_AGAIN: u32 = 10;
 /// A robot has no vote after others were heard for this many heartbeats without it.
 const VOTE_LASTS: u32 = 60;
+
+/// What a node tells of its calendar.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub(crate) struct Reading {
+    /// The time by the calendar of the sender's machine. Witnesses vote with this.
+    pub(super) own: UtcTime,
+    /// The time that the sender goes by. Robots follow this.
+    pub(super) fleet: UtcTime,
+    /// The sender's clock, which means nothing to the receiver. An answer repeats it.
+    pub(super) sent: u64,
+    /// `sent` of the question that this reading answers.
+    pub(super) asked: Option<u64>,
+}
+
+impl Reading {
+    pub(super) fn setting(&self) -> Setting {
+        Setting {
+            key: CALENDAR.to_string(),
+            value: agreement::encode(self),
+        }
+    }
+
+    pub(super) fn among(settings: &[Setting]) -> Option<Self> {
+        agreement::decode(&settings.iter().find(|setting| setting.key == CALENDAR)?.value)
+    }
+}
 
 /// Each calendar is kept as the microseconds that it is ahead of this node's monotonic clock.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]

@@ -93,6 +93,8 @@ pub(crate) struct Gate {
     /// Whether a robot's next round goes also to the witnesses that have answered.
     pub(super) asks_all: bool,
     pub(super) register: Register,
+    /// Whether no earlier build is known to be in the fleet.
+    pub(super) are_all_current: bool,
     answers: SortedMap<NodeId, (Time, Admission)>,
     /// The witnesses that had answered before it asked again.
     answered: SortedSet<NodeId>,
@@ -128,6 +130,7 @@ impl Gate {
             next_whole: Repeat::at(Time::ZERO),
             asks_all: false,
             register: Register::new(),
+            are_all_current: false,
             answers: SortedMap::new(),
             answered: SortedSet::new(),
             told: None,
@@ -234,6 +237,10 @@ impl Gate {
 
     pub(crate) fn forget_others(&mut self) {
         self.register = Register::new();
+    }
+
+    pub(crate) const fn are_all_current(&self) -> bool {
+        self.are_all_current
     }
 
     pub(crate) const fn told(&self) -> Option<&Outside> {
@@ -351,16 +358,17 @@ impl Gate {
         let mut settings = agreement::settings(config);
         settings.extend(self.map.map(agreement::map_setting));
         settings.extend_from_slice(self.agreed.settings());
+        settings.push(agreement::features_setting());
+        settings.extend(self.are_all_current.then(agreement::current_setting));
         Introduction {
             process: self.process,
             boot,
             inside: self.inside,
             ask,
             blank,
+            versions: (crate::wire::VERSION, crate::wire::VERSION),
             settings,
-            body: self.bodies.own().cloned(),
             answer,
-            ..Introduction::default()
         }
     }
 
@@ -584,9 +592,7 @@ impl Gate {
         if let Some(outside) = self.answers.iter().find_map(rival) {
             return Some(outside);
         }
-        let told = self
-            .advisers(config)
-            .filter_map(|it| Some(self.register.get(*it)?.findings));
+        let told = self.advisers(config).map(|it| self.settings_of(*it));
         if let Some(outside) = self.bodies.objection(config.is_witness(me), told) {
             return Some(outside);
         }

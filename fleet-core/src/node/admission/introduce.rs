@@ -6,14 +6,13 @@ use core::time::Duration;
 use super::calendar;
 use super::process::Process;
 use super::register::{Met, Passage};
-use super::short_introduction::{are_alike, completed, shortened};
+use super::short_introduction::{KIND as SHORT, Short, are_alike};
 use crate::agreement;
 use crate::config::Config;
 use crate::context::Calendar;
 use crate::coordinator::Coordinator;
 use crate::ids::{NodeId, RobotId};
-use crate::message::halts::listed;
-use crate::message::{Admission, Between, Introduction, Message, Setting};
+use crate::message::{Admission, Between, Introduction, Message};
 use crate::node::halts::Halts;
 use crate::node::robot::RobotRole;
 use crate::output::{Event, Outbox};
@@ -29,13 +28,6 @@ const SELDOM: u32 = 10;
 pub(crate) enum Form {
     Whole,
     Short,
-}
-
-impl Form {
-    /// Returns the short form if both nodes have the same settings, since repeats of the whole one would fill a slow link.
-    fn between(self, own: &[Setting], other: &[Setting]) -> Form {
-        if are_alike(own, other) { Form::Short } else { self }
-    }
 }
 
 /// Introduces this process, and answers the introductions of others.
@@ -61,6 +53,7 @@ impl Introducer<'_> {
             self.me.gate.next = now + retry;
             return self.introduce_round(now, self.config.quorum().all().to_vec());
         }
+        self.see_builds(now);
         let asked = self.ask_robots(now);
         if self.me.gate.next_round.has_come(now) {
             let pace = match self.me.gate.is_unsure() || self.me.gate.is_doubted(now, self.config) {
@@ -80,6 +73,14 @@ impl Introducer<'_> {
             true => self.me.gate.next_round.next().min(soon),
             false => self.me.gate.next_round.next(),
         };
+    }
+
+    fn see_builds(&mut self, now: Time) {
+        self.me.gate.are_all_current = self
+            .me
+            .gate
+            .register
+            .are_all_current(self.me.id, now, self.config);
     }
 
     /// A witness tells all, others these witnesses; a newcomer, who does not know them, all neighbours.
@@ -105,17 +106,23 @@ impl Introducer<'_> {
         }
     }
 
+    /// Sends the short form to a `node` that has the same settings. Repeats of the whole one would fill a slow link.
     fn send_to(&mut self, node: NodeId, own: Introduction, form: Form) {
-        let form = form.between(&own.settings, self.me.gate.settings_of(node));
-        self.send_introduction(Destination::Node(node), own, form);
+        let is_alike = are_alike(&own.settings, self.me.gate.settings_of(node));
+        self.send_introduction(
+            Destination::Node(node),
+            own,
+            if is_alike { Form::Short } else { form },
+        );
     }
 
     fn send_introduction(&mut self, to: Destination, own: Introduction, form: Form) {
-        let sent = match form {
-            Form::Whole => own,
-            Form::Short => shortened(own),
-        };
-        self.out.send_to(to, Class::Control, Message::Introduction(sent));
+        match form {
+            Form::Whole => self.out.push(to, Class::Control, &Message::Introduction(own)),
+            Form::Short => self
+                .out
+                .send_extension(to, Class::Control, SHORT, &Short::of(own)),
+        }
     }
 
     /// Asks the robots that may know what this witness has forgotten; whether there are any.
@@ -153,15 +160,20 @@ impl Introducer<'_> {
             .robot
             .as_ref()
             .map_or(0, |robot| robot.last_ask().max(self.me.gate.first_ask()));
-        let gate = &self.me.gate;
-        let findings = self.config.is_witness(self.me.id).then(|| gate.bodies.findings());
-        let halts = to.map(|to| listed(self.halts.table(), to.robot()));
-        Introduction {
-            calendar: calendar::reading(self.calendar, now, question),
-            findings: findings.unwrap_or_default(),
-            halts: halts.unwrap_or_default(),
-            ..gate.introduction((self.me.boot, ask), blank, self.config, answer)
-        }
+        let mut introduction = self
+            .me
+            .gate
+            .introduction((self.me.boot, ask), blank, self.config, answer);
+        let reading = calendar::reading(self.calendar, now, question);
+        introduction
+            .settings
+            .extend(reading.map(|reading| reading.setting()));
+        introduction
+            .settings
+            .extend(to.and_then(|to| self.halts.setting_for(to)));
+        let bodies = self.me.gate.bodies.settings(self.config.is_witness(self.me.id));
+        introduction.settings.extend(bodies);
+        introduction
     }
 
     pub(crate) fn introduce(&mut self, now: Time, to: &[NodeId], answer: Option<Admission>) {
@@ -184,7 +196,7 @@ impl Introducer<'_> {
             }
             gate.register.pass(from, message, now, self.config)
         };
-        if let Message::Witness(_, Between::Digest(digest), _) = message
+        if let Message::Witness(_, Between::Digest(digest)) = message
             && digest.ready
             && passage != Passage::Stranger
         {
@@ -210,9 +222,9 @@ impl Introducer<'_> {
     }
 
     /// Returns the whole introduction for a `short` one. If this node does not know its settings, it asks for them.
-    pub(crate) fn complete(&mut self, now: Time, from: NodeId, short: Introduction) -> Option<Introduction> {
+    pub(crate) fn complete(&mut self, now: Time, from: NodeId, short: Short) -> Option<Introduction> {
         let own = agreement::settings(self.config);
-        let whole = completed(short, [&own, self.me.gate.settings_of(from)]);
+        let whole = short.completed([&own, self.me.gate.settings_of(from)]);
         let register = &mut self.me.gate.register;
         if whole.is_none()
             && (register.get(from).is_none() || register.may_contradict(from, now, self.config))
@@ -228,6 +240,9 @@ impl Introducer<'_> {
         let met = self.me.gate.meet(from, other, self.me.boot, now, self.config);
         if self.me.gate.bodies.hear(from, other, now, self.config) && self.config.is_witness(self.me.id) {
             self.me.gate.introduce_soon(now);
+        }
+        if !self.config.is_witness(self.me.id) || !self.me.gate.register.is_current(from) {
+            self.see_builds(now);
         }
         met
     }
@@ -267,8 +282,12 @@ impl Introducer<'_> {
         if other.process.is_some() && is_due {
             let answer = self.introduction(now, false, Some((from, met.admission)), Some(other));
             // The register may have the settings of another process of that name.
-            let form = form.between(&answer.settings, &other.settings);
-            self.send_introduction(Destination::Node(from), answer, form);
+            let is_alike = are_alike(&answer.settings, &other.settings);
+            self.send_introduction(
+                Destination::Node(from),
+                answer,
+                if is_alike { Form::Short } else { form },
+            );
         }
     }
 }

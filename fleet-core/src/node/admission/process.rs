@@ -3,6 +3,7 @@
 use super::gate::Gate;
 use super::register::Register;
 use crate::coordinator::Coordinator;
+use crate::features::Features;
 use crate::identity::Identity;
 use crate::ids::NodeId;
 
@@ -49,6 +50,11 @@ impl Process {
     /// What this process knows of the other processes.
     pub(crate) const fn register(&self) -> &Register {
         &self.gate.register
+    }
+
+    /// Whether `node` has shown that it runs a build without `feature`.
+    pub(crate) fn knows_lack(&self, node: NodeId, feature: Features) -> bool {
+        self.register().lacks_now(node, feature)
     }
 
     /// Whether this is a witness that does not know all that the fleet has agreed on: it has lost its memory, or never took part.

@@ -5,15 +5,18 @@ use core::time::Duration;
 
 use crate::agreement;
 use crate::config::Config;
+use crate::features::Features;
 use crate::ids::NodeId;
 use crate::membership::FIRST_ASK;
-use crate::message::introduction::{Findings, StatedBody};
 use crate::message::{Admission, Between, Introduction, Message, Setting};
 use crate::sorted::SortedMap;
 use crate::time::Time;
+use crate::transport::Destination;
 
 /// Heartbeats of one process are numbered without such a gap.
 const GAP: u32 = 1 << 16;
+/// A node that runs is heard within this many heartbeats: a witness introduces itself three times in them.
+const LATELY: u32 = 30;
 
 /// What is known of another node.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -37,9 +40,6 @@ pub(crate) struct NodeRecord {
     before: Before,
     /// What it has told of its settings.
     pub(super) settings: Vec<Setting>,
-    /// What it has told of its own body, and of those of its fleet.
-    body: Option<StatedBody>,
-    pub(super) findings: Findings,
     /// Whether a promise could break if this node granted it anything, because of these settings.
     conflicts: bool,
     rival: Option<Rival>,
@@ -117,9 +117,50 @@ impl Register {
         Some((known.process?, known.boot))
     }
 
-    /// Returns what `node` has stated about its body.
-    pub(crate) fn body_of(&self, node: NodeId) -> Option<&StatedBody> {
-        self.get(node)?.body.as_ref()
+    /// The features of this start of `node`, if it has introduced itself.
+    pub(crate) fn features(&self, node: NodeId, boot: u32) -> Option<Features> {
+        let known = self.get(node).filter(|known| known.boot == boot)?;
+        agreement::features_of(&known.settings)
+    }
+
+    /// Whether this start of `node` has shown that it lacks `feature`. Silence shows nothing.
+    pub(crate) fn lacks(&self, node: NodeId, boot: u32, feature: Features) -> bool {
+        self.features(node, boot).is_some_and(|known| !known.has(feature))
+    }
+
+    /// Whether the latest known start of `node` has shown that it lacks `feature`.
+    pub(crate) fn lacks_now(&self, node: NodeId, feature: Features) -> bool {
+        self.get(node)
+            .is_some_and(|known| self.lacks(node, known.boot, feature))
+    }
+
+    /// Whether a receiver of a frame to `destination` may have shown that it lacks `feature`.
+    pub(crate) fn one_lacks(&self, destination: Destination, feature: Features) -> bool {
+        match destination {
+            Destination::Node(node) => self.lacks_now(node, feature),
+            _ => self.0.keys().any(|node| self.lacks_now(*node, feature)),
+        }
+    }
+
+    /// Whether `node` has asked to take part, and has stated that it reads all frames of this build.
+    pub(crate) fn is_current(&self, node: NodeId) -> bool {
+        let known = self.get(node).filter(|known| known.process.is_some());
+        let features = known.and_then(|known| agreement::features_of(&known.settings));
+        features.is_some_and(|features| features.has(Features::PIECES))
+    }
+
+    /// Whether all nodes of the fleet that were heard lately are current. A robot has the word of the witnesses for that.
+    pub(crate) fn are_all_current(&self, me: NodeId, now: Time, config: &Config) -> bool {
+        let is_witness = config.is_witness(me);
+        let is_heard = |(node, known): &(&NodeId, &NodeRecord)| {
+            (is_witness || config.is_witness(**node)) && now.since(known.heard) < config.heartbeat * LATELY
+        };
+        let mut heard = self.0.iter().filter(is_heard).peekable();
+        heard.peek().is_some()
+            && heard.all(|(node, known)| match is_witness {
+                true => self.is_current(*node),
+                false => agreement::tells_all_are_current(&known.settings),
+            })
     }
 
     /// For an observer, which may remember a restart count that the whole fleet has forgotten overnight.
@@ -137,7 +178,7 @@ impl Register {
         let (boot, ask) = match message {
             Message::Heartbeat(beat) => (beat.boot, Some(beat.ask)),
             Message::Hello { boot, .. } => (*boot, None),
-            Message::Witness(_, Between::Digest(digest), _) => (digest.boot, None),
+            Message::Witness(_, Between::Digest(digest)) => (digest.boot, None),
             _ => return Passage::Free, // others do not say which process sends them
         };
         let room = self.has_room(config);
@@ -306,7 +347,7 @@ pub(crate) const fn first_ask(process: u64) -> u32 {
 
 impl NodeRecord {
     /// A process that did not introduce itself.
-    fn silent(boot: u32, ask: Option<u32>, now: Time) -> Self {
+    const fn silent(boot: u32, ask: Option<u32>, now: Time) -> Self {
         NodeRecord {
             process: None,
             boot,
@@ -318,8 +359,6 @@ impl NodeRecord {
             worked: Some(boot),
             before: Before::Over,
             settings: Vec::new(),
-            body: None,
-            findings: Findings::default(),
             conflicts: false,
             rival: None,
             asked: None,
@@ -340,7 +379,6 @@ impl NodeRecord {
         if other.inside {
             self.worked = Some(other.boot);
         }
-        (self.body, self.findings) = (other.body.clone(), other.findings);
         if self.settings != other.settings {
             self.settings.clone_from(&other.settings);
             self.conflicts = !agreement::conflicts(config, &self.settings).is_empty();
@@ -440,7 +478,6 @@ mod tests {
             orders: Vec::new(),
             drain: (0, None),
             adrift: false,
-            results: Vec::new(),
         })
     }
 
@@ -450,7 +487,10 @@ mod tests {
             boot: 3,
             inside: true,
             ask,
-            ..Introduction::default()
+            blank: false,
+            versions: (1, 1),
+            settings: Vec::new(),
+            answer: None,
         }
     }
 

@@ -2,9 +2,20 @@
 
 use alloc::vec::Vec;
 
+use serde::{Deserialize, Serialize};
+
 use crate::agreement;
 use crate::ids::scramble_bytes;
 use crate::message::{Introduction, Setting};
+
+/// The kind of the frames.
+pub(crate) const KIND: u8 = 84;
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct Short {
+    hash: [u8; 8],
+    rest: Introduction,
+}
 
 fn shared(settings: &[Setting]) -> Vec<Setting> {
     settings
@@ -15,7 +26,7 @@ fn shared(settings: &[Setting]) -> Vec<Setting> {
 }
 
 fn hash_of(shared: &[Setting]) -> [u8; 8] {
-    scramble_bytes(&crate::bytes::encode(&shared)).to_le_bytes()
+    scramble_bytes(&agreement::encode(&shared)).to_le_bytes()
 }
 
 /// Whether a node that has told the `other` settings can complete a short introduction with these `own` ones.
@@ -24,19 +35,21 @@ pub(super) fn are_alike(own: &[Setting], other: &[Setting]) -> bool {
     own.iter().filter(is_shared).eq(other.iter().filter(is_shared))
 }
 
-/// Replaces the shared settings of an `introduction` by their hash.
-pub(super) fn shortened(mut introduction: Introduction) -> Introduction {
-    introduction.shared = Some(hash_of(&shared(&introduction.settings)));
-    introduction
-        .settings
-        .retain(|setting| !agreement::is_shared(setting));
-    introduction
-}
+impl Short {
+    pub(crate) fn of(mut rest: Introduction) -> Self {
+        let hash = hash_of(&shared(&rest.settings));
+        rest.settings.retain(|setting| !agreement::is_shared(setting));
+        Short { hash, rest }
+    }
 
-/// Returns the whole introduction for a `short` one, if one of the `known` lists has its settings.
-pub(super) fn completed(mut short: Introduction, known: [&[Setting]; 2]) -> Option<Introduction> {
-    let hash = short.shared.take()?;
-    let mut settings = known.into_iter().map(shared).find(|list| hash_of(list) == hash)?;
-    settings.append(&mut short.settings);
-    Some(Introduction { settings, ..short })
+    /// The whole introduction, if one of the `known` lists has the settings.
+    pub(crate) fn completed(mut self, known: [&[Setting]; 2]) -> Option<Introduction> {
+        let mut lists = known.into_iter().map(shared);
+        let mut settings = lists.find(|list| hash_of(list) == self.hash)?;
+        settings.append(&mut self.rest.settings);
+        Some(Introduction {
+            settings,
+            ..self.rest
+        })
+    }
 }

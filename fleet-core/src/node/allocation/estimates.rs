@@ -3,26 +3,48 @@
 use alloc::boxed::Box;
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;
+use core::time::Duration;
+
+use ordered_float::OrderedFloat;
+use serde::{Deserialize, Serialize};
 
 use crate::bid::{Bid, Decline};
 use crate::context::Context;
 use crate::coordinator::Coordinator;
+use crate::features::Features;
 use crate::ids::{NodeId, RobotId, scramble};
-use crate::message::estimates::{EstimateMessage, Quoted};
 use crate::node::admission::process::Process;
 use crate::node::part::Part;
 use crate::node::robot::RobotRole;
-use crate::pricing::OwnTerm;
+use crate::pricing::{OwnPrice, OwnTerm};
 use crate::sorted::{Sort, SortedSet};
 use crate::standing::Standing;
 use crate::task::Task;
 use crate::time::{Repeat, Time, UtcTime};
-use crate::transport::Class;
-use ordered_float::OrderedFloat;
+use crate::transport::{Class, Destination};
 
+/// The kind of the frames. Only robots that state the feature get them.
+pub(crate) const KIND: u8 = 80;
 /// This many estimates may be under way at once, and this many are kept in all.
 const UNDER_WAY: usize = 16;
 const KEPT: usize = 256;
+
+/// New variants come last, because the number of a variant is part of the wire format.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+pub(crate) enum EstimateMessage {
+    Question(u64, Box<Task>, Standing),
+    Answer(u64, Result<Quoted, Decline>),
+}
+
+/// The times count from the answer, because calendars may differ.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+pub(crate) struct Quoted {
+    bid: Bid,
+    begins_in: Duration,
+    ends_in: Duration,
+    own: OwnPrice,
+    slowness: f64,
+}
 
 /// Names one call of [`Node::begin_estimate`](crate::Node::begin_estimate), at that node.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -36,7 +58,7 @@ pub struct Estimate {
     pub bids: Vec<EstimatedBid>,
     /// The robots that cannot take the task now, and why.
     pub declined: Vec<(RobotId, Decline)>,
-    /// The robots that have not answered in time.
+    /// The robots that have not answered in time, or run an earlier build.
     pub silent: Vec<RobotId>,
     /// How many tasks that are at least as urgent have no robot yet. The bids do not count them, so with any the task may end
     /// later.
@@ -118,7 +140,7 @@ impl Estimates {
             let question =
                 EstimateMessage::Question(inquiry.id.0, Box::new(inquiry.task.clone()), inquiry.standing);
             for robot in &inquiry.awaited {
-                send(robot.node(), question.clone(), cx);
+                send(robot.node(), &question, cx);
             }
         }
     }
@@ -136,7 +158,7 @@ impl Estimates {
                 bid: quoted.bid,
                 begin: now + quoted.begins_in,
                 end: now + quoted.ends_in,
-                own: OwnTerm::of(&quoted.own, quoted.slowness.0),
+                own: OwnTerm::of(&quoted.own, quoted.slowness),
             }),
             Err(why) => inquiry.so_far.declined.push((robot, why)),
         }
@@ -154,9 +176,15 @@ impl Estimates {
         }
         let standing = cx.standing(&task, cx.now.utc);
         let (invited, declined) = coordinator.bidders_for(&task, cx);
+        let is_earlier = |robot: &RobotId| me.knows_lack(robot.node(), Features::PRICES);
+        let (mut silent, awaited): (Vec<RobotId>, Vec<RobotId>) = invited.into_iter().partition(is_earlier);
         let has_declined = |robot: &RobotId| declined.iter().any(|(other, _)| other == robot);
-        let mut silent = coordinator.unheard(cx);
-        silent.retain(|robot| !has_declined(robot));
+        silent.extend(
+            coordinator
+                .unheard(cx)
+                .into_iter()
+                .filter(|robot| !has_declined(robot)),
+        );
         let briefing = coordinator.brief_for(&task, cx);
         let now = cx.now.time;
         self.count = self.count.wrapping_add(1);
@@ -166,7 +194,7 @@ impl Estimates {
             id,
             task,
             standing,
-            awaited: invited.into_iter().collect(),
+            awaited: awaited.into_iter().collect(),
             repeat: Repeat::at(now + briefing),
             end: now + cx.config.auction,
             so_far: Estimate {
@@ -195,9 +223,9 @@ impl Estimates {
                     begins_in: quote.begin.since(cx.now.utc),
                     ends_in: quote.end.since(cx.now.utc),
                     own: robot.own_price(&task),
-                    slowness: robot.slowness().into(),
+                    slowness: robot.slowness(),
                 });
-                send(from, EstimateMessage::Answer(number, quoted), cx);
+                send(from, &EstimateMessage::Answer(number, quoted), cx);
             }
             (EstimateMessage::Question(..), _) => {}
             (EstimateMessage::Answer(number, answer), _) => {
@@ -215,8 +243,9 @@ impl Estimates {
     }
 }
 
-fn send(to: NodeId, message: EstimateMessage, cx: &mut Context<'_>) {
-    cx.out.send(to, Class::Control, message);
+fn send(to: NodeId, message: &EstimateMessage, cx: &mut Context<'_>) {
+    cx.out
+        .send_extension(Destination::Node(to), Class::Control, KIND, message);
 }
 
 impl Part for Estimates {

@@ -2,17 +2,20 @@
 
 use crate::context::Context;
 use crate::coordinator::Coordinator;
+use crate::features::Features;
 use crate::ids::NodeId;
-use crate::message::progress::ProgressMessage;
+use crate::message::progress::{KIND, ProgressMessage};
+use crate::node::admission::process::Process;
 use crate::node::movement::Movement;
 use crate::node::resources::Resources;
 use crate::node::robot::RobotRole;
-use crate::transport::Class;
+use crate::transport::{Class, Destination};
 
 pub(crate) fn step(
     robot: Option<&mut RobotRole>,
     coordinator: Option<&mut Coordinator>,
     (resources, movement): (&Resources, &Movement),
+    me: &Process,
     cx: &mut Context<'_>,
 ) {
     let mut messages = coordinator.map(|it| it.take_team_news()).unwrap_or_default();
@@ -26,7 +29,10 @@ pub(crate) fn step(
         }
     }
     for (node, message) in messages {
-        cx.out.send(node, Class::State, message);
+        if !me.knows_lack(node, Features::PROGRESS) {
+            cx.out
+                .send_extension(Destination::Node(node), Class::State, KIND, &message);
+        }
     }
 }
 

@@ -1,8 +1,8 @@
 //! The calls by which a fleet knows what its robots move.
 
 use crate::ids::RobotId;
-use crate::message::introduction::StatedBody;
 use crate::node::Node;
+use crate::node::admission::bodies::StatedBody;
 use crate::node::replay::recording::Input;
 use crate::output::Outside;
 use crate::time::Time;
@@ -22,7 +22,7 @@ impl Node {
     pub fn stated_body(&self, robot: RobotId) -> Option<StatedBody> {
         match robot.node() == self.me.id {
             true => self.me.gate.bodies.own().cloned(),
-            false => self.me.register().body_of(robot.node()).cloned(),
+            false => StatedBody::among(self.me.gate.settings_of(robot.node())),
         }
     }
 

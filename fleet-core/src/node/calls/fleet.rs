@@ -195,7 +195,7 @@ impl Node {
 
     /// Returns whether `robot` is halted, and its body has reported since that it stands still.
     ///
-    /// That stays `false` for a robot without an [`Executor`](crate::drive::Executor), and for one
+    /// That stays `false` for a robot of an earlier build, one without an [`Executor`](crate::drive::Executor), and one
     /// whose body has no pose or fails its safety check.
     pub fn stands_still(&self, robot: RobotId) -> bool {
         let coordinator = self.coordinator.as_ref();

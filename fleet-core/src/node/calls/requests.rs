@@ -5,10 +5,9 @@ use alloc::vec::Vec;
 use crate::halt::Halt;
 use crate::ids::{NodeId, TaskId};
 use crate::invalid::{Invalid, at_most};
-use crate::message::requests::RequestMessage;
 use crate::node::Node;
+use crate::node::orders::requests::{KIND, RequestMessage, RobotStatus, TaskEnd, TaskStatus};
 use crate::node::replay::recording::Input;
-use crate::orders::answers::{RobotStatus, TaskEnd, TaskStatus};
 use crate::orders::{Order, Progress, Refusal, Right, Rights};
 use crate::output::Event;
 use crate::time::Time;
@@ -88,7 +87,7 @@ impl Node {
     /// returns `None`. The call after an answer begins a new question.
     ///
     /// # Errors
-    /// If the leader knows no such task, or this node lacks the [right](Self::set_rights) to ask.
+    /// If the leader knows no such task or runs an earlier build, or this node lacks the [right](Self::set_rights) to ask.
     pub fn ask_status(
         &mut self,
         now: Time,
@@ -121,7 +120,7 @@ impl Node {
     /// second while it returns `None`. The call after an answer begins a new question.
     ///
     /// # Errors
-    /// If this node lacks the [right](Self::set_rights) to ask.
+    /// If the leader runs an earlier build, or this node lacks the [right](Self::set_rights) to ask.
     pub fn ask_for_halts(
         &mut self,
         now: Time,
@@ -145,7 +144,8 @@ impl Node {
             Some(from) if from == self.me.id => self.out.event(Event::Message { from, bytes }),
             _ => {
                 let to = to.map_or(Destination::Robots, Destination::Node);
-                self.out.send_to(to, Class::Bulk, RequestMessage::Message(bytes));
+                self.out
+                    .send_extension(to, Class::Bulk, KIND, &RequestMessage::Message(bytes));
             }
         }
         Ok(())

@@ -167,7 +167,8 @@ impl Node {
     /// Lets the robot on this node add its own price to its bids, or with `None` stop that. It does nothing on a node
     /// without a robot.
     ///
-    /// A robot loop calls this for a body that has a [`pricing`](crate::Body::pricing).
+    /// A robot loop calls this for a body that has a [`pricing`](crate::Body::pricing). A leader of an earlier build plans
+    /// without own prices, but its auctions count them.
     pub fn set_pricing(&mut self, pricing: Option<Arc<dyn Pricing>>) {
         if let Some(robot) = &mut self.robot {
             robot.set_pricing(pricing);

@@ -5,7 +5,8 @@ use alloc::vec::Vec;
 
 use crate::context::Context;
 use crate::coordinator::{Coordinator, SubmitError};
-use crate::ids::{RobotId, TaskId};
+use crate::features::Features;
+use crate::ids::{NodeId, RobotId, TaskId};
 use crate::invalid::{Invalid, Problem};
 use crate::membership::HaltState;
 use crate::message::Drain;
@@ -32,6 +33,16 @@ impl Node {
         self.note(|| Input::Submit(now, task.clone().into()));
         if let Some(fellow) = self.crowding_fellow(&task) {
             return Err(SubmitError::TeamTooNear(fellow));
+        }
+        if task.details().is_some_and(|details| !details.headings.is_empty())
+            && let Some(node) = self.node_without(Features::BODY_STATE)
+        {
+            return Err(SubmitError::NoHeadings(node));
+        }
+        if task.interruptible_stops() > 0
+            && let Some(node) = self.node_without(Features::PROGRESS)
+        {
+            return Err(SubmitError::NoInterruptions(node));
         }
         let timed = calendar::timed(&task);
         self.command(now, travel, |coordinator, cx| coordinator.submit(task, cx))?;
@@ -237,6 +248,14 @@ impl Node {
             let effects = effects_on(subjects, node.coordinator.as_ref(), &node.parts.resources);
             node.parts.confirmations.begin(effects, node.me.boot, cx)
         }))
+    }
+
+    /// A witness or a living robot that has shown that it lacks `feature`.
+    fn node_without(&self, feature: Features) -> Option<NodeId> {
+        let alive = self.members().filter(|member| member.is_alive());
+        let robots = alive.map(|member| member.robot().id().node());
+        let mut nodes = self.config().witnesses.iter().copied().chain(robots);
+        nodes.find(|node| self.me.knows_lack(*node, feature))
     }
 
     /// What people order of a witness. One that may not take part cannot pass it on.

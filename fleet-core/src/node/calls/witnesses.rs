@@ -2,6 +2,7 @@
 
 use alloc::vec::Vec;
 
+use crate::features::Features;
 use crate::ids::NodeId;
 use crate::invalid::{Invalid, Problem};
 use crate::node::replay::recording::Input;
@@ -48,6 +49,12 @@ impl Node {
         self.parts.hearing.has_majority()
     }
 
+    /// Returns whether another witness ran an earlier build when this one last heard it. Such a witness confirms nothing.
+    pub fn has_earlier_witness(&self) -> bool {
+        let coordinator = self.coordinator.as_ref();
+        coordinator.is_some_and(|own| own.witness().one_lacks(Features::CONFIRMATIONS))
+    }
+
     /// Returns the witnesses that the others have left behind, as far as this witness knows.
     ///
     /// A majority does that to a witness that has been away while it worked for [`remember`](crate::Config::remember), so that
@@ -89,7 +96,7 @@ impl Node {
     }
 
     /// Returns the nodes that keep the fleet from replacing witnesses, because they have never stated that they follow. They
-    /// have not [opted in](Self::manage_witnesses), or were never heard. Only a witness knows.
+    /// run an earlier build, have not [opted in](Self::manage_witnesses), or were never heard. Only a witness knows.
     pub fn succession_waits_for(&self, now: Time) -> Vec<NodeId> {
         let (rotation, is_stored) = (
             &self.parts.rotation,

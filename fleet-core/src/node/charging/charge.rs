@@ -2,15 +2,31 @@
 //!
 //! The same frames carry what the leader says of [free chargers](crate::node::charging::top_up).
 
+use serde::{Deserialize, Serialize};
+
 use crate::context::Context;
 use crate::ids::{NodeId, RobotId};
-use crate::message::charging::ChargeMessage;
 use crate::node::part::Part;
 use crate::node::robot::RobotRole;
 use crate::orders::ChargeError;
 use crate::sorted::SortedMap;
 use crate::time::{Repeat, Time};
-use crate::transport::Class;
+use crate::transport::{Class, Destination};
+
+/// The kind of the frames that carry these orders.
+pub(crate) const KIND: u8 = 73;
+
+/// New variants come last, because the number of a variant is part of the wire format.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub(crate) enum ChargeMessage {
+    /// The order that the witness took at this time of its clock. The time only names the order.
+    Order(u64),
+    Answer(u64, Result<(), ChargeError>),
+    /// A charger is free, and the robot is the emptiest of those that are idle.
+    TopUp,
+    /// Another robot has more need of the charger that this one holds or waits for. Earlier builds obey only while idle.
+    GiveWay,
+}
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 struct ChargeOrder {
@@ -79,7 +95,8 @@ impl ChargeOrders {
 }
 
 pub(crate) fn send(to: NodeId, message: ChargeMessage, cx: &mut Context<'_>) {
-    cx.out.send(to, Class::Control, message);
+    cx.out
+        .send_extension(Destination::Node(to), Class::Control, KIND, &message);
 }
 
 impl Part for ChargeOrders {}

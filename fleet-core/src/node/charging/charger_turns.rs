@@ -11,10 +11,9 @@ use core::time::Duration;
 
 use ordered_float::OrderedFloat;
 
-use super::charge;
+use super::charge::{self, ChargeMessage};
 use crate::context::Context;
 use crate::ids::NodeId;
-use crate::message::charging::ChargeMessage;
 use crate::resource::{Usage, User};
 use crate::robot::{BatterySpec, Robot};
 use crate::sorted::{Sort, SortedMap, SortedSet};

@@ -7,15 +7,16 @@ use core::time::Duration;
 
 use ordered_float::OrderedFloat;
 
-use super::charge;
+use super::charge::{self, ChargeMessage};
 use super::charger_turns::ChargerTurns;
 use crate::config::Config;
 use crate::context::Context;
 use crate::coordinator::Coordinator;
+use crate::features::Features;
 use crate::ids::{NodeId, RobotId};
 use crate::membership::Member;
 use crate::message::Activity;
-use crate::message::charging::ChargeMessage;
+use crate::node::admission::process::Process;
 use crate::node::part::Part;
 use crate::node::resources::Resources;
 use crate::node::robot::is_worthwhile;
@@ -130,7 +131,13 @@ impl TopUps {
     }
 
     /// It needs no timer, because the heartbeats of the robots bring it about.
-    pub(crate) fn step(&mut self, coordinator: &Coordinator, resources: &Resources, cx: &mut Context<'_>) {
+    pub(crate) fn step(
+        &mut self,
+        coordinator: &Coordinator,
+        resources: &Resources,
+        me: &Process,
+        cx: &mut Context<'_>,
+    ) {
         let (now, config) = (cx.now.time, cx.config);
         let has_chargers = resource::chargers(&config.resources).next().is_some();
         // An invited robot has asked for its charger by the next look, so no other is invited for that one.
@@ -140,7 +147,10 @@ impl TopUps {
         if !coordinator.leads(now) {
             return self.idle_since.clear();
         }
-        let listens = |member: &&Member| coordinator.is_in_service(member.robot().id());
+        let listens = |member: &&Member| {
+            let robot = member.robot().id();
+            coordinator.is_in_service(robot) && !me.knows_lack(robot.node(), Features::TOP_UP)
+        };
         let idle = coordinator
             .members()
             .filter(listens)

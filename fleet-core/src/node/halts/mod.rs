@@ -3,10 +3,11 @@
 //! Each node has a table, which it keeps as a document of the store. The witnesses join theirs. A robot's table has only
 //! the names of the halts that cover it, so no witness can end a halt of which it has not heard.
 //!
-//! Each robot also has one *flag*, of which the higher number holds. [`Turn::halt`](crate::Turn::halt) sets it, and so does a
-//! halt for which the table has no room.
+//! Earlier builds know only one *flag* for each robot, of which the higher number holds. A witness sets that flag in place
+//! of the halts for a robot of such a build, and for all robots beside a witness of such a build.
 
 mod commands;
+mod message;
 mod queries;
 mod robot;
 mod witness;
@@ -21,10 +22,12 @@ use crate::coordinator::Coordinator;
 use crate::halt::{HaltId, Table};
 use crate::ids::{NodeId, RobotId};
 use crate::ledger::{DocumentChange, Entry, Stamp};
-use crate::message::halts::HaltMessage;
 use crate::sorted::SortedMap;
 use crate::store::{self, HALTS, Store};
 use crate::time::{Repeat, Time};
+
+pub(crate) use self::message::{HaltMessage, KIND};
+pub(crate) use self::queries::cover_in;
 
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(crate) struct Halts {

@@ -5,11 +5,14 @@ use core::time::Duration;
 
 use super::Halts;
 use super::commands::flags_as_halts;
+use super::message::{Cover, SETTING, listed};
+use crate::agreement::{decode, encode};
 use crate::context::Moment;
 use crate::coordinator::Coordinator;
 use crate::halt::{Halt, HaltId};
-use crate::ids::RobotId;
+use crate::ids::{NodeId, RobotId};
 use crate::membership::HaltState;
+use crate::message::{Introduction, Setting};
 use crate::sorted::Sort;
 
 impl Halts {
@@ -43,4 +46,27 @@ impl Halts {
             .map(|halt| (halt.id(), age(halt)))
             .collect()
     }
+
+    /// The halts for a witness's answer to `node`. So a robot has them before it takes part, whatever else is lost.
+    pub(crate) fn setting_for(&self, node: NodeId) -> Option<Setting> {
+        let cover = Cover {
+            halts: listed(&self.table, node.robot()),
+            ended: Vec::new(),
+        };
+        (!cover.halts.is_empty()).then(|| Setting {
+            key: SETTING.into(),
+            value: encode(&cover),
+        })
+    }
+}
+
+/// Returns the halts that a witness has put into its introduction.
+pub(crate) fn cover_in(other: &Introduction) -> Option<Cover> {
+    decode(
+        &other
+            .settings
+            .iter()
+            .find(|setting| setting.key == SETTING)?
+            .value,
+    )
 }

@@ -3,11 +3,11 @@
 use core::time::Duration;
 
 use super::HaltHandler;
+use super::message::{Cover, HaltMessage, LISTED, Report, listed};
 use crate::context::Context;
-use crate::message::halts::{Cover, HaltMessage, LISTED, Report, listed};
+use crate::features::Features;
 use crate::store;
 use crate::time::{Repeat, Time};
-use crate::transport::Class;
 
 /// For this long after the end of a halt, a robot ignores a late frame that names it. The witnesses remember it longer.
 const REMEMBER: Duration = Duration::from_secs(30);
@@ -73,7 +73,10 @@ impl HaltHandler<'_> {
         reporter.next = is_halted.then(|| Repeat::at(now + cx.config.heartbeat));
         reporter.sent = report.clone();
         let message = HaltMessage::Report(report);
-        cx.out
-            .send_each(cx.config.quorum().all(), Class::Control, message);
+        for witness in cx.config.quorum().all() {
+            if !self.me.knows_lack(*witness, Features::HALTS) {
+                message.send(*witness, cx);
+            }
+        }
     }
 }

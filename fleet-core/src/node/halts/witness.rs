@@ -3,15 +3,15 @@
 use alloc::vec::Vec;
 
 use super::HaltHandler;
+use super::message::{Cover, HaltMessage, LISTED, Report, listed};
 use crate::context::Context;
 use crate::coordinator::Coverage;
+use crate::features::Features;
 use crate::halt::{Halt, Table};
 use crate::ids::{NodeId, RobotId};
 use crate::membership::HaltState;
-use crate::message::halts::{Cover, HaltMessage, LISTED, Report, listed};
 use crate::sorted::SortedMap;
 use crate::time::Repeat;
-use crate::transport::Class;
 use crate::{message, store};
 
 /// A halted robot repeats its report once a heartbeat. One that is heard this often without a report is not halted.
@@ -111,7 +111,7 @@ impl HaltHandler<'_> {
         }
     }
 
-    /// Takes over the flags that another node knows.
+    /// A witness of an earlier build clears flags whatever they stand for.
     pub(crate) fn take_flags(&mut self, from: NodeId, flags: Vec<message::Halt>, cx: &mut Context<'_>) {
         let (table, Some(coordinator)) = (&self.halts.table, self.coordinator.as_mut()) else {
             return;
@@ -174,17 +174,18 @@ impl HaltHandler<'_> {
             return;
         };
         coordinator.set_coverage(robot, halts.robots.coverage(robot, &halts.table), cx);
-        if let Some(cover) = halts.robots.news_for(robot, &halts.table) {
+        if let Some(cover) = halts.robots.news_for(robot, &halts.table)
+            && !self.me.knows_lack(robot.node(), Features::HALTS)
+        {
             let repeat = Repeat::at(cx.now.time + cx.config.retry);
             halts.robots.next.get_or_insert(repeat);
             if sends {
-                cx.out
-                    .send(robot.node(), Class::Safety, HaltMessage::Cover(cover));
+                HaltMessage::Cover(cover).send(robot.node(), cx);
             }
         }
     }
 
-    /// Keeps a flag that stands for halts of `robot` set while they last, and clears it when they have ended.
+    /// Sets the flag of `robot` if an earlier build needs that, and clears one whose halts have ended.
     fn follow_with_flag(&mut self, robot: RobotId, cx: &mut Context<'_>) {
         if self.me.is_observer {
             return;
@@ -201,7 +202,15 @@ impl HaltHandler<'_> {
             }
             return;
         }
-        if is_stand_in && table.lacks_flag(robot) {
+        let is_unknown = coordinator.member(robot).is_some_and(|member| {
+            self.me.register().features(robot.node(), member.boot()).is_none()
+                && !halts.robots.reports.contains_key(&robot)
+                && robot.node() != self.me.id
+        });
+        let is_needed = is_unknown
+            || self.me.knows_lack(robot.node(), Features::HALTS)
+            || coordinator.witness().one_lacks(Features::HALTS);
+        if (is_needed && !flag.halted) || (is_stand_in && table.lacks_flag(robot)) {
             // A witness that has not heard of this halt may clear the present flag, under the next number.
             let flag = message::Halt {
                 robot,

@@ -23,10 +23,10 @@ pub enum DropCause {
     /// The frame has this version of the wire format, which this node does not know.
     #[error("version-{0}")]
     Version(u8),
-    /// The frame holds a kind of message that this node does not know.
+    /// The frame holds a kind of message that this node does not know. The sender runs a newer release.
     #[error("unknown-kind")]
     UnknownKind,
-    /// More bytes follow the message.
+    /// More bytes follow the message. The sender runs a newer release, or the frame is damaged.
     #[error("trailing")]
     Trailing,
     /// The frame is cut short or altered, or a value in it is not valid.
@@ -47,7 +47,11 @@ pub enum DropCause {
 impl DropCause {
     fn of(error: FrameError, frame: &[u8]) -> Self {
         // The number of the kind follows the version, in one byte up to 127.
-        let is_unknown = |kind: &u8| (KINDS.len()..128).contains(&usize::from(*kind));
+        let is_unknown = |kind: &u8| {
+            (KINDS.len()..128).contains(&usize::from(*kind))
+                && crate::wire::extension(frame).is_none()
+                && crate::wire::kind(frame).is_none()
+        };
         match error {
             FrameError::Empty => DropCause::Empty,
             FrameError::TooLong(_) => DropCause::TooLong,
@@ -143,8 +147,15 @@ pub(crate) fn misdirected(
         | Message::Recall { .. }
         | Message::Release(_) => (coordinator.is_some(), false),
         Message::Witness(..) => (coordinator.is_some(), true),
-        // The others go to all neighbours, or to a part of the node that checks the sender itself.
-        _ => return None,
+        // They go to all neighbours, and concern some of them.
+        Message::Sign(_)
+        | Message::Bundles(_)
+        | Message::Tasks { .. }
+        | Message::Compare(_)
+        | Message::Regime(_)
+        | Message::Cells(_)
+        | Message::Halts(_)
+        | Message::Introduction(_) => return None,
     };
     if !has_role {
         return Some(DropCause::WrongRole);

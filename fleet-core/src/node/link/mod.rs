@@ -1,8 +1,9 @@
-//! What leaves a node, fitted to its link: within its budget of bytes, and in frames that are short enough.
+//! What leaves a node, fitted to its link: within its budget of bytes, in frames that are short enough, and without copies
+//! that nobody reads.
 
 mod congestion;
 pub(super) mod drops;
-mod pieces;
+pub(crate) mod pieces;
 
 use alloc::vec::Vec;
 use core::time::Duration;
@@ -10,17 +11,17 @@ use core::time::Duration;
 use self::congestion::{Change, Congestion};
 use self::pieces::Pieces;
 use super::admission::process::Process;
-use super::witnesses::identity::Lineage;
+use super::witnesses::identity::{self, Lineage};
 use super::witnesses::observer;
 use crate::bandwidth::{Limiter, Traffic};
 use crate::config::{Config, Limits};
+use crate::features::Features;
 use crate::ids::NodeId;
 use crate::invalid::Invalid;
-use crate::message::piece::Piece;
 use crate::output::{Event, Outbox, Output};
 use crate::pattern::LinkBudget;
 use crate::time::Time;
-use crate::transport::{Class, SendError};
+use crate::transport::{Class, Destination, Outgoing, SendError};
 use crate::wire::{self, FrameError};
 
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
@@ -59,14 +60,14 @@ impl Link {
         self.limiter = Limiter::default();
     }
 
-    /// Returns the frame that `piece` completes.
+    /// Returns the message that the piece in `frame` completes.
     pub(crate) fn receive_piece(
         &mut self,
         from: NodeId,
-        piece: Piece,
+        frame: &[u8],
         limits: &Limits,
     ) -> Result<Option<Vec<u8>>, FrameError> {
-        self.pieces.receive(from, piece, limits)
+        self.pieces.receive(from, frame, limits)
     }
 
     /// Returns the pause in place of `retry`, while the link is congested.
@@ -110,18 +111,23 @@ impl Link {
             let Output::Send(mut outgoing) = output else {
                 return Some(output);
             };
-            let is_barred = me.gate.is_barred() && wire::name(&outgoing.frame) != Some("identity");
-            if is_barred || !self.limiter.admits(&outgoing) {
+            let is_about_identity = wire::extension(&outgoing.frame) == Some(identity::KIND);
+            let is_barred = me.gate.is_barred() && !is_about_identity;
+            if is_barred || is_needless(&outgoing, me, config) || !self.limiter.admits(&outgoing) {
                 continue;
             }
-            if let Some(tag) = lineage.tag() {
-                outgoing.frame = wire::tagged(&outgoing.frame, tag);
+            if !is_about_identity && let Some(tag) = lineage.tag() {
+                outgoing.frame = identity::tagged(tag, &outgoing.frame);
             }
             let longest = config.limits.frame.min(self.longest.unwrap_or(usize::MAX));
             if outgoing.frame.len() <= longest {
                 return Some(Output::Send(outgoing));
             }
             self.pieces.split(&outgoing, longest, &config.limits);
+            // An earlier build reads no pieces, but may have a higher limit.
+            if me.register().one_lacks(outgoing.to, Features::PIECES) {
+                return Some(Output::Send(outgoing));
+            }
         }
     }
 
@@ -132,4 +138,15 @@ impl Link {
             _ => {}
         }
     }
+}
+
+/// Whether the frame is a copy for earlier builds, and none can get it.
+fn is_needless(outgoing: &Outgoing, me: &Process, config: &Config) -> bool {
+    wire::is_fallback(&outgoing.frame)
+        && match outgoing.to {
+            Destination::Node(node) if config.is_witness(me.id) || config.is_witness(node) => {
+                me.register().is_current(node)
+            }
+            _ => me.gate.are_all_current(),
+        }
 }

@@ -6,14 +6,16 @@
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 
+use serde::{Deserialize, Serialize};
+
 use crate::config::Limits;
 use crate::ids::{NodeId, scramble_bytes};
-use crate::message::Message;
-use crate::message::piece::Piece;
 use crate::sorted::SortedMap;
 use crate::transport::Outgoing;
 use crate::wire::{self, FrameError};
 
+/// The kind of the frames.
+pub(crate) const KIND: u8 = 83;
 /// The most bytes of a frame that are not of the message.
 const HEAD: usize = 15;
 /// A node keeps this many unfinished messages of one sender, and this many bytes of all. The oldest go first.
@@ -21,6 +23,15 @@ const OF_SENDER: usize = 32;
 const BYTES: usize = 4 << 20;
 /// What it costs to keep a piece, beside its bytes.
 const KEEPING: usize = 64;
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct Piece {
+    hash: [u8; 4],
+    /// From 0.
+    pub(crate) number: u16,
+    count: u16,
+    bytes: Vec<u8>,
+}
 
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(crate) struct Pieces {
@@ -63,7 +74,7 @@ impl Pieces {
                 bytes: bytes.into(),
             };
             Outgoing {
-                frame: wire::encode(&Message::Piece(piece)).into(),
+                frame: wire::encode_extension(KIND, &piece).into(),
                 ..whole.clone()
             }
         }));
@@ -73,9 +84,10 @@ impl Pieces {
     pub(crate) fn receive(
         &mut self,
         from: NodeId,
-        piece: Piece,
+        frame: &[u8],
         limits: &Limits,
     ) -> Result<Option<Vec<u8>>, FrameError> {
+        let piece: Piece = wire::decode_extension(frame, limits.frame)?;
         if piece.number >= piece.count {
             return Err(FrameError::Damaged);
         }
@@ -143,20 +155,13 @@ mod tests {
         core::iter::from_fn(|| pieces.next_to_send()).collect()
     }
 
-    fn read(sent: &Outgoing) -> Piece {
-        let Ok(Message::Piece(piece)) = wire::decode(&sent.frame, usize::MAX) else {
-            panic!("the frame holds no piece");
-        };
-        piece
-    }
-
     #[test]
     fn pieces_fit_their_limit_and_come_together_in_any_order() {
         for (length, longest) in [(33, 32), (100_000, 32), (100_000, 65_536), (5_000, 1_200)] {
             let message = Vec::from_iter((0..length).map(|k: usize| (k % 251) as u8));
             let (frames, mut pieces) = (pieces_of(&message, longest), Pieces::default());
             assert!(frames.iter().all(|piece| piece.frame.len() <= longest));
-            let mut receive = |piece: &Outgoing| pieces.receive(SENDER, read(piece), &Limits::default());
+            let mut receive = |piece: &Outgoing| pieces.receive(SENDER, &piece.frame, &Limits::default());
             for piece in frames[1..].iter().rev().chain(&frames[1..2]) {
                 assert_eq!(receive(piece), Ok(None));
             }
@@ -171,7 +176,7 @@ mod tests {
         for k in 0..4_000_u32 {
             let first = &pieces_of(&k.to_le_bytes().repeat(1_000), 3_000)[0];
             let sender = NodeId::from_u128(u128::from(k % 2 * k));
-            assert_eq!(pieces.receive(sender, read(first), &Limits::default()), Ok(None));
+            assert_eq!(pieces.receive(sender, &first.frame, &Limits::default()), Ok(None));
         }
         let of_one = pieces
             .unfinished

@@ -1,8 +1,9 @@
 //! The content of a frame, as far as a world must know it to decide whether the frame arrives.
 
-use crate::message::store::StoreMessage;
 use crate::message::{Between, Message};
-use crate::resource::{Answer, ResourceMessage, Stage};
+use crate::node::witnesses::succession::{self, SuccessionMessage};
+use crate::resource::{self, Answer, PresenceMessage, Stage};
+use crate::store::{self, StoreMessage};
 use crate::wire;
 
 pub enum Content {
@@ -44,18 +45,38 @@ impl Content {
     ///
     /// Returns `None` for the frames that no world carries. Without heartbeats, each witness leads after `suspicion`.
     pub fn of(frame: &[u8]) -> Option<(Content, String)> {
-        let message = wire::decode(frame, usize::MAX).unwrap();
-        let content = match &message {
-            Message::Store(message) => Content::Store(Round::of(message)),
-            Message::Resource(_, message) => Content::Resource(Claim::of(message)),
-            Message::Presence(_) => Content::Presence,
-            Message::Succession(_) => Content::Succession,
-            Message::Witness(_, Between::Recover { .. } | Between::Memory { .. }, _) => Content::Recovery,
-            Message::Witness(_, between, _) => Content::Ledger(between.clone().into()),
-            Message::Hello { .. } | Message::Heartbeat(_) => Content::Robot,
-            _ => return None,
-        };
-        Some((content, format!("{message:?}")))
+        Some(match wire::extension(frame) {
+            Some(store::KIND) => {
+                let message = decode(frame);
+                (Content::Store(Round::of(&message)), format!("{message:?}"))
+            }
+            Some(resource::KIND) => {
+                let (_, message): (u32, _) = decode(frame);
+                (Content::Resource(Claim::of(&message)), format!("{message:?}"))
+            }
+            Some(resource::PRESENCE_KIND) => {
+                let message: PresenceMessage = decode(frame);
+                (Content::Presence, format!("{message:?}"))
+            }
+            Some(succession::KIND) => {
+                let message: SuccessionMessage = decode(frame);
+                (Content::Succession, format!("{message:?}"))
+            }
+            Some(_) => return None,
+            None => {
+                let message = wire::decode(frame, usize::MAX).unwrap();
+                let text = format!("{message:?}");
+                let content = match message {
+                    Message::Witness(_, Between::Recover { .. } | Between::Memory { .. }) => {
+                        Content::Recovery
+                    }
+                    Message::Witness(_, between) => Content::Ledger(between.into()),
+                    Message::Hello { .. } | Message::Heartbeat(_) => Content::Robot,
+                    _ => return None,
+                };
+                (content, text)
+            }
+        })
     }
 }
 
@@ -72,13 +93,19 @@ impl Round {
 }
 
 impl Claim {
-    const fn of(message: &ResourceMessage) -> Self {
+    const fn of(message: &resource::Message) -> Self {
         match message {
-            ResourceMessage::Request(request) if matches!(request.stage, Stage::Waiting(_)) => Claim::Waiting,
-            ResourceMessage::Answer(_, Answer::Heard | Answer::Forecast(_) | Answer::Released) => {
+            resource::Message::Request(request) if matches!(request.stage, Stage::Waiting(_)) => {
+                Claim::Waiting
+            }
+            resource::Message::Answer(_, Answer::Heard | Answer::Forecast(_) | Answer::Released) => {
                 Claim::Undecided
             }
             _ => Claim::Other,
         }
     }
+}
+
+fn decode<T: serde::de::DeserializeOwned>(frame: &[u8]) -> T {
+    wire::decode_extension(frame, usize::MAX).unwrap()
 }

@@ -5,14 +5,12 @@ use core::time::Duration;
 use crate::condition::{Blockage, BlockedDrive, Condition};
 use crate::config::Config;
 use crate::context::Context;
-use crate::ids::RobotId;
+use crate::ids::{NodeId, RobotId};
 use crate::limits::shortened_to;
-use crate::message::traffic::TrafficMessage;
-use crate::movement::{BodyNews, Obstruction, Trouble};
+use crate::movement::{BodyNews, Message, Obstruction, Trouble};
 use crate::place::Place;
 use crate::sorted::SortedMap;
 use crate::time::{Repeat, Time};
-use crate::transport::Class;
 
 /// At a robot.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
@@ -60,19 +58,26 @@ impl OwnBody {
         is_new
     }
 
-    /// Sends the news to the witnesses, if that is due.
-    pub(super) fn send(&mut self, boot: u32, cx: &mut Context<'_>) {
+    /// Sends the news to these `witnesses`, if that is due. Each comes with whether it knows troubles.
+    pub(super) fn send(
+        &mut self,
+        boot: u32,
+        witnesses: impl Iterator<Item = (NodeId, bool)>,
+        cx: &mut Context<'_>,
+    ) {
         let now = cx.now.time;
         if self.next.is_none_or(|next| !next.has_come(now)) {
             return;
         }
         self.next = (self.news != BodyNews::default()).then(|| Repeat::at(now + cx.config.heartbeat));
-        for witness in &cx.config.witnesses {
-            cx.out.send(
-                *witness,
-                Class::Control,
-                TrafficMessage::Body(boot, now, self.news.clone()),
-            );
+        for (witness, knows_troubles) in witnesses {
+            let message = match self.news.trouble {
+                Some(trouble) if knows_troubles => {
+                    Message::TroubledBody(boot, now, self.news.clone(), trouble)
+                }
+                _ => Message::Body(boot, now, self.news.clone()),
+            };
+            message.send(witness, cx);
         }
     }
 }

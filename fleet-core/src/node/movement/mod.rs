@@ -16,10 +16,10 @@ use crate::computation::Lendable;
 use crate::config::Config;
 use crate::context::Context;
 use crate::coordinator::Coordinator;
+use crate::features::Features;
 use crate::ids::{NodeId, RobotId};
 use crate::invalid::Invalid;
-use crate::message::traffic::TrafficMessage;
-use crate::movement::{Follower, Leader, Pace, Roster, Stay};
+use crate::movement::{Follower, Leader, Message, Pace, Roster, Stay};
 use crate::output::Event;
 use crate::place::{Place, Point};
 use crate::resource::{self, Resource};
@@ -27,7 +27,6 @@ use crate::sorted::{SortedMap, SortedSet};
 use crate::store::Store;
 use crate::task::{Priority, Task};
 use crate::time::Time;
-use crate::transport::Class;
 
 /// A robot is refused when it has not answered this many questions, one for each of its heartbeats. Fewer could all be
 /// lost.
@@ -124,7 +123,7 @@ impl Movement {
         if asked == QUESTIONS {
             cx.out.event(Event::RobotRefused(robot));
         }
-        cx.out.send(robot.node(), Class::Control, TrafficMessage::Ask);
+        Message::Ask.send(robot.node(), cx);
         false
     }
 
@@ -164,30 +163,32 @@ pub(crate) struct MovementHandler<'a> {
 }
 
 impl MovementHandler<'_> {
-    pub(super) fn receive(&mut self, from: NodeId, message: TrafficMessage, cx: &mut Context<'_>) {
+    pub(super) fn receive(&mut self, from: NodeId, message: Message, cx: &mut Context<'_>) {
         let movement = &mut *self.movement;
         let is_from_witness = cx.config.is_witness(from);
-        match (message, self.robot.as_mut()) {
-            (TrafficMessage::Ask, Some(_)) if is_from_witness => movement.follower.receive_question(from, cx),
-            (TrafficMessage::Answer(answer), Some(robot)) if is_from_witness => {
+        match (message.unpacked(), self.robot.as_mut()) {
+            (Message::Ask, Some(_)) if is_from_witness => movement.follower.receive_question(from, cx),
+            (Message::Answer(answer), Some(robot)) if is_from_witness => {
                 movement.follower.receive(from, &answer, robot.boot(), cx);
                 answer
                     .pace
                     .into_iter()
                     .for_each(|percent| robot.set_pace(percent, cx));
             }
-            (TrafficMessage::ConfirmPose(boot, number), Some(robot)) if is_from_witness => {
+            (Message::ConfirmPose(boot, number), Some(robot)) if is_from_witness => {
                 let own = &mut movement.own_body;
                 own.confirmed = own.confirmed.max((boot == robot.boot()).then_some(number));
                 own.repeat(cx.now.time);
             }
-            (TrafficMessage::Report(report), _) => {
+            (Message::Report(mut report), _) => {
                 if let Some(leader) = &mut movement.leader {
+                    let stated = self.me.register().features(from, report.stamp.boot);
+                    report.reads_limits = stated.map(|stated| stated.has(Features::LANE_LIMITS));
                     leader.receive(from.robot(), report, cx);
                     movement.note(from.robot(), Compliance::Reports(report.stamp.boot), cx);
                 }
             }
-            (TrafficMessage::Body(boot, sent, news), _) if self.coordinator.is_some() => {
+            (Message::Body(boot, sent, news), _) if self.coordinator.is_some() => {
                 let news = movement.bodies.receive(from.robot(), (boot, sent), news, cx);
                 if let Some((leader, news)) = movement.leader.as_mut().zip(news) {
                     leader.receive_body(from.robot(), news, cx.now.time);
@@ -204,7 +205,20 @@ impl MovementHandler<'_> {
                 robot.keep_pace(movement.pace.told.unwrap_or(100), cx);
             }
             // Before the claim, which the leader takes by this news.
-            movement.own_body.send(robot.boot(), cx);
+            let witnesses = cx.config.witnesses.iter().copied();
+            let witnesses = witnesses.filter(|witness| !self.me.knows_lack(*witness, Features::BODY_NEWS));
+            let is_current = |witness: NodeId| !self.me.knows_lack(witness, Features::BODY_STATE);
+            movement.own_body.send(
+                robot.boot(),
+                witnesses.map(|witness| (witness, is_current(witness))),
+                cx,
+            );
+            let lacks_sizes = |witness: &NodeId| self.me.knows_lack(*witness, Features::SIZES);
+            let all = cx.config.witnesses.iter().chain(&cx.config.successors).copied();
+            movement.follower.hides_sightings = movement.follower.is_on && !all.clone().all(is_current);
+            movement.follower.earlier = all
+                .filter(|witness| movement.follower.is_on && lacks_sizes(witness))
+                .collect();
             movement.follower.step(robot.boot(), robot.speed(), cx);
         }
         if let Some((leader, coordinator)) = movement.leader.as_mut().zip(self.coordinator.as_mut()) {

@@ -12,7 +12,6 @@ use crate::ids::{RobotId, scramble};
 use crate::ledger::Stamp;
 use crate::node::admission::process::Process;
 use crate::node::part::Part;
-use crate::old_formats;
 use crate::orders::receipts::{KEPT, Receipt, Receipts, State};
 use crate::orders::{Mode, Order, Progress, Refusal, Stage};
 use crate::planted::{self, Bug};
@@ -53,8 +52,7 @@ impl Orders {
             .get(RECEIPTS)
             .filter(|document| document.stamp != self.stamp)
         {
-            let receipts =
-                Receipts::decode(document.value()).or_else(|| old_formats::receipts_2(document.value()));
+            let receipts = Receipts::decode(document.value());
             (self.stamp, self.is_unreadable) = (document.stamp, receipts.is_none());
             self.receipts = receipts.unwrap_or_default();
             self.pending
@@ -166,11 +164,12 @@ impl Orders {
     }
 
     /// Takes `order` out of those that are under way, or begins it. Only an order that begins asks for the `halts`
-    /// that it may end without naming them.
+    /// that it may end without naming them. It `can_be_confirmed` unless a witness runs an earlier build.
     pub(crate) fn open(
         &mut self,
         order: &Order,
         halts: impl FnOnce() -> Vec<HaltId>,
+        can_be_confirmed: bool,
         me: &Process,
         now: Moment,
     ) -> Pending {
@@ -179,6 +178,7 @@ impl Orders {
             self.count += 1;
             let own_seed = scramble(by ^ self.count) ^ now.utc.as_micros() as u64;
             let is_kept = order.id.is_some()
+                && can_be_confirmed
                 && !self.is_unreadable
                 && !(planted::is(Bug::NoReceipts) && order.releases());
             let mut pending = Pending {

@@ -29,7 +29,7 @@ use crate::ids::{NodeId, RobotId};
 use crate::ledger::Entry;
 use crate::movement::Follower;
 use crate::resource::{
-    Guide, Kind, Presence, PresenceMessage, Purpose, Queue, Record, Resource, ResourceMessage, Usage, find,
+    Guide, Kind, Message, Presence, PresenceMessage, Purpose, Queue, Record, Resource, Usage, find,
 };
 use crate::settings::FleetSettings;
 use crate::sorted::SortedSet;
@@ -146,12 +146,7 @@ pub(crate) struct ResourceHandler<'a> {
 }
 
 impl ResourceHandler<'_> {
-    pub(super) fn receive(
-        &mut self,
-        from: NodeId,
-        (edition, message): (u32, ResourceMessage),
-        cx: &mut Context<'_>,
-    ) {
+    pub(super) fn receive(&mut self, from: NodeId, (edition, message): (u32, Message), cx: &mut Context<'_>) {
         // Only the majorities of one edition and the next are sure to meet.
         if edition != cx.config.edition || self.resources.is_unused(cx.config) {
             return;
@@ -160,17 +155,19 @@ impl ResourceHandler<'_> {
             requests, witness, ..
         } = &mut *self.resources;
         match (message, &mut *self.coordinator) {
-            (ResourceMessage::Answer(ticket, answer), _) if cx.config.is_witness(from) => {
+            (Message::Answer(ticket, answer), _) if cx.config.is_witness(from) => {
                 requests.receive(from, ticket, answer, cx)
             }
-            (ResourceMessage::Chargers(bookings), _) => {
+            (Message::Chargers(bookings), _) => {
                 if let Some(robot) = self.robot.as_mut()
                     && cx.config.is_witness(from)
                 {
                     robot.receive_bookings(&bookings, cx);
                 }
             }
-            (message, Some(coordinator)) => witness.handle(from, message, coordinator, cx),
+            (message, Some(coordinator)) => {
+                witness.handle(from, message, coordinator, self.me.register(), cx)
+            }
             _ => {}
         }
     }
@@ -183,7 +180,7 @@ impl ResourceHandler<'_> {
         match (message, self.robot.as_ref(), self.coordinator.as_ref()) {
             (PresenceMessage::AskVersion, Some(robot), _) if cx.config.is_witness(from) => {
                 let version = self.settings.placed().version;
-                send::send_presence(from, PresenceMessage::Version(robot.boot(), version), cx);
+                send::send_presence(from, &PresenceMessage::Version(robot.boot(), version), cx);
             }
             (PresenceMessage::Version(boot, version), ..) => {
                 resources.versions.receive(from.robot(), (boot, version));
@@ -227,7 +224,7 @@ impl ResourceHandler<'_> {
             let Resources {
                 requests, witness, ..
             } = &mut *self.resources;
-            witness.step(coordinator, &requests.watched, cx);
+            witness.step(coordinator, self.me.register(), &requests.watched, cx);
         }
     }
 }

@@ -7,9 +7,11 @@ use super::send::send_presence;
 use crate::config::Config;
 use crate::context::Context;
 use crate::coordinator::Coordinator;
+use crate::features::Features;
 use crate::ids::NodeId;
 use crate::ledger::Entry;
-use crate::membership::HaltState;
+use crate::membership::{HaltState, Member};
+use crate::node::admission::register::Register;
 use crate::planted::{self, Bug};
 use crate::resource::{
     self, Bounds, Grant, Occupancy, Occupant, Position, Presence, PresenceMessage, PresenceRecord, Request,
@@ -17,7 +19,6 @@ use crate::resource::{
 };
 use crate::sorted::{SortedMap, SortedSet};
 use crate::time::{Repeat, Time};
-use crate::transport::Class;
 
 /// A body counts as stuck after this many heartbeats without a lease. Until then its report may be on the way.
 const PATIENCE: u32 = 2;
@@ -38,7 +39,7 @@ pub(super) struct Occupants {
 struct Contact {
     /// The latest report, and until when its stall counts.
     report: Option<(Stamp, Option<Stall>, Time)>,
-    /// Whether its latest ticket has shown that it has never been told its pose.
+    /// Whether its latest ticket has shown that it is of an earlier build, or has never been told its pose.
     has_plain_ticket: bool,
     /// Since when the robot has occupied a resource without a lease.
     lapsed: Option<Time>,
@@ -54,9 +55,10 @@ struct Learner {
 }
 
 impl Contact {
-    /// Whether the robot has shown that it has no pose to report.
-    const fn never_reports(&self) -> bool {
-        self.report.is_none() && self.has_plain_ticket
+    /// Whether the robot has shown that it sends no reports. `features` are those of its introduction.
+    fn never_reports(&self, features: Option<Features>) -> bool {
+        let lacks = |features: Features| !features.has(Features::PRESENCE);
+        self.report.is_none() && features.map_or(self.has_plain_ticket, lacks)
     }
 }
 
@@ -147,7 +149,7 @@ impl Occupants {
             PresenceMessage::Copy(robot, copy) => {
                 store(self.occupancy.join(robot, &copy, bounds(cx.config)), cx);
                 if let Some(joined) = self.occupancy.get(robot) {
-                    send_presence(from, PresenceMessage::Copied(boot, robot, joined.clone()), cx);
+                    send_presence(from, &PresenceMessage::Copied(boot, robot, joined.clone()), cx);
                 }
             }
             PresenceMessage::Copied(boot, robot, theirs) => {
@@ -181,7 +183,7 @@ impl Occupants {
         let latest = self.occupancy.get(robot).map(|presence| presence.latest());
         let at = stamp.at + cx.config.lease.guard();
         if let Some(latest) = latest.filter(|latest| *latest > Stamp { at, ..stamp }) {
-            send_presence(robot, PresenceMessage::Ask(latest), cx);
+            send_presence(robot, &PresenceMessage::Ask(latest), cx);
         }
     }
 
@@ -230,19 +232,40 @@ impl Occupants {
         names
     }
 
+    /// Asks these `robots` which slots they have claimed.
+    fn ask_for_slots(
+        &mut self,
+        robots: &[NodeId],
+        coordinator: &Coordinator,
+        register: &Register,
+        cx: &mut Context<'_>,
+    ) {
+        for robot in robots.iter().copied() {
+            let member = coordinator.member(robot.robot());
+            let features = member.and_then(|member| register.features(robot, member.boot()));
+            if features.is_none_or(|features| features.has(Features::SLOTS)) {
+                send_presence(robot, &PresenceMessage::AskSlots, cx);
+                self.next_slot_question = Repeat::at(cx.now.time + cx.config.heartbeat);
+            }
+        }
+    }
+
     /// Looks after the bodies that have no lease, or too many slots.
-    pub(super) fn step(&mut self, table: &Table, coordinator: &Coordinator, cx: &mut Context<'_>) {
+    pub(super) fn step(
+        &mut self,
+        table: &Table,
+        coordinator: &Coordinator,
+        register: &Register,
+        cx: &mut Context<'_>,
+    ) {
         let (now, config, me) = (cx.now.time, cx.config, coordinator.witness().id());
         let (mut lapsed, mut crowding) = (SortedSet::new(), Vec::new());
         for it in self.occupancy.occupants() {
             lapsed.extend((!table.has_leased(it.robot, it.resource, now)).then_some(it.robot));
             crowding.extend(it.keeps_several_slots().then_some(it.robot));
         }
-        if !crowding.is_empty() && self.next_slot_question.has_come(now) {
-            self.next_slot_question = Repeat::at(now + config.heartbeat);
-            for robot in crowding {
-                send_presence(robot, PresenceMessage::AskSlots, cx);
-            }
+        if self.next_slot_question.has_come(now) {
+            self.ask_for_slots(&crowding, coordinator, register, cx);
         }
         for (robot, contact) in &mut self.contacts {
             if !lapsed.contains(robot) {
@@ -255,8 +278,10 @@ impl Occupants {
             let heard = member.filter(|member| member.is_responsive(now, config));
             let contact = self.contact(robot, config);
             let since = *contact.lapsed.get_or_insert(now);
+            let never_reports =
+                |member: &&Member| contact.never_reports(register.features(robot, member.boot()));
             // Its heartbeats tell whether such a robot has left.
-            if let Some(member) = heard.filter(|_| contact.never_reports()) {
+            if let Some(member) = heard.filter(never_reports) {
                 let here = member.robot().pose().place;
                 // A numbered site has no floor beside it to step to, so a robot that can move is in nobody's way there.
                 let is_in_way =
@@ -269,7 +294,7 @@ impl Occupants {
                 self.free(robot, has_left, me, cx);
             }
             if let Some(presence) = self.occupancy.get(robot).filter(|it| asks && !it.is_outside()) {
-                send_presence(robot, PresenceMessage::Ask(presence.latest()), cx);
+                send_presence(robot, &PresenceMessage::Ask(presence.latest()), cx);
                 // The answers bring a report or a person's order that this witness has missed.
                 if now >= since + config.heartbeat {
                     self.share(robot, me, cx);
@@ -295,7 +320,7 @@ impl Occupants {
     fn copy(&self, robot: NodeId, witnesses: &[NodeId], cx: &mut Context<'_>) {
         if let Some(presence) = self.occupancy.get(robot) {
             let copy = PresenceMessage::Copy(robot, presence.clone());
-            cx.out.send_each(witnesses, Class::Control, copy);
+            witnesses.iter().for_each(|to| send_presence(*to, &copy, cx));
         }
     }
 }

@@ -69,7 +69,7 @@ impl Reporter {
         if may_send {
             for witness in askers {
                 let slots = PresenceMessage::Slots(stamp, self.claimed.by_resource());
-                send_presence(witness, slots, cx);
+                send_presence(witness, &slots, cx);
             }
         }
         self.failed_at.take_if(|place| !resource::is_near(*place, here));
@@ -93,7 +93,7 @@ impl Reporter {
         if may_send {
             let report = PresenceMessage::Report(stamp, position);
             for witness in cx.config.quorum().all() {
-                send_presence(*witness, report.clone(), cx);
+                send_presence(*witness, &report, cx);
             }
         }
     }

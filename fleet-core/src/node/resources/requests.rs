@@ -9,7 +9,7 @@ use crate::config::Config;
 use crate::context::Context;
 use crate::ids::NodeId;
 use crate::output::{Event, Outbox};
-use crate::resource::{Answer, Change, Need, Purpose, ResourceMessage, Slot, Ticket};
+use crate::resource::{Answer, Change, Message, Need, Purpose, Slot, Ticket};
 use crate::sorted::SortedMap;
 use crate::task::Priority;
 use crate::time::{Repeat, Time};
@@ -196,7 +196,7 @@ impl Requests {
         if may_send {
             // Releases go first, so that a node does not queue behind itself.
             for (to, message) in releases.into_iter().chain(requests) {
-                send(to, message, cx);
+                send(to, &message, cx);
             }
         }
         let claims = self.claims.values().map(|claim| claim.next(now, cx.config).0);
@@ -217,7 +217,7 @@ impl Requests {
         self.watched.retain(|_, until| *until > cx.now.time);
     }
 
-    fn due_requests(&mut self, boot: u32, cx: &Context<'_>) -> Vec<(NodeId, ResourceMessage)> {
+    fn due_requests(&mut self, boot: u32, cx: &Context<'_>) -> Vec<(NodeId, Message)> {
         let (mut claims, mut messages) = (core::mem::take(&mut self.claims), Vec::new());
         for (purpose, claim) in &mut claims {
             let (at, outcome) = claim.next(cx.now.time, cx.config);
@@ -232,21 +232,21 @@ impl Requests {
             messages.extend(
                 requests
                     .into_iter()
-                    .map(|(to, request)| (to, ResourceMessage::Request(request))),
+                    .map(|(to, request)| (to, Message::Request(request))),
             );
         }
         self.claims = claims;
         messages
     }
 
-    fn due_releases(&mut self, cx: &Context<'_>) -> Vec<(NodeId, ResourceMessage)> {
+    fn due_releases(&mut self, cx: &Context<'_>) -> Vec<(NodeId, Message)> {
         let (now, mut messages) = (cx.now.time, Vec::new());
         self.releases
             .retain(|_, release| !release.unanswered.is_empty() && now < release.until);
         for (ticket, release) in &mut self.releases {
             if release.repeat.is_due(now, cx.config.retry) {
                 let unanswered = release.unanswered.iter();
-                messages.extend(unanswered.map(|to| (*to, ResourceMessage::Release(*ticket))));
+                messages.extend(unanswered.map(|to| (*to, Message::Release(*ticket))));
             }
         }
         messages

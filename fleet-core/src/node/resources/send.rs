@@ -1,17 +1,22 @@
-//! Sends the messages about resources.
+//! Sends the messages about resources, as extension frames.
 
 use crate::context::Context;
 use crate::ids::NodeId;
-use crate::message::Message;
-use crate::resource::{PresenceMessage, ResourceMessage};
-use crate::transport::Class;
+use crate::resource::{self, Message, PresenceMessage};
+use crate::transport::{Class, Destination};
 
-pub(super) fn send(to: NodeId, message: ResourceMessage, cx: &mut Context<'_>) {
+pub(super) fn send(to: NodeId, message: &Message, cx: &mut Context<'_>) {
+    let content = (cx.config.edition, message);
     cx.out
-        .send(to, Class::Control, Message::Resource(cx.config.edition, message));
+        .send_extension(Destination::Node(to), Class::Control, resource::KIND, &content);
 }
 
 /// Where a body stands is true under every edition of the witnesses.
-pub(super) fn send_presence(to: NodeId, message: PresenceMessage, cx: &mut Context<'_>) {
-    cx.out.send(to, Class::Control, message);
+pub(super) fn send_presence(to: NodeId, message: &PresenceMessage, cx: &mut Context<'_>) {
+    cx.out.send_extension(
+        Destination::Node(to),
+        Class::Control,
+        resource::PRESENCE_KIND,
+        message,
+    );
 }

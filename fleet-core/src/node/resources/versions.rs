@@ -65,7 +65,7 @@ impl Versions {
             known.is_refused = true;
             cx.out.event(Event::RobotOutdated(robot));
         }
-        send_presence(robot.node(), PresenceMessage::AskVersion, cx);
+        send_presence(robot.node(), &PresenceMessage::AskVersion, cx);
         is_at_work && !known.is_refused
     }
 }

@@ -8,17 +8,18 @@ use super::send::send;
 use crate::config::Config;
 use crate::context::Context;
 use crate::coordinator::Coordinator;
+use crate::features::Features;
 use crate::ids::NodeId;
 use crate::ledger::Entry;
-use crate::message::Message;
+use crate::node::admission::register::Register;
 use crate::resource::{
-    self, Answer, End, EpochBound, Kind, Need, PresenceMessage, Queue, Record, Request, Resource,
-    ResourceMessage, Stage, Stored, Table, Usage, User,
+    self, Answer, End, EpochBound, Kind, Message, Need, PresenceMessage, Queue, Record, Request, Resource,
+    Stage, Stored, Table, Usage, User,
 };
 use crate::robot::Robot;
 use crate::sorted::SortedMap;
 use crate::time::{Repeat, Time};
-use crate::transport::Class;
+use crate::transport::{Class, Destination};
 use crate::travel::way;
 
 type Holds = SortedMap<(String, String), Time>;
@@ -98,8 +99,9 @@ impl Witness {
     pub(super) fn handle(
         &mut self,
         from: NodeId,
-        message: ResourceMessage,
+        message: Message,
         coordinator: &mut Coordinator,
+        register: &Register,
         cx: &mut Context<'_>,
     ) {
         self.follow(coordinator, cx);
@@ -108,7 +110,7 @@ impl Witness {
         let limit = cx.config.limits.robots.saturating_mul(2);
         let (from_witness, is_asking) = (cx.config.is_witness(from), !self.knows_epoch_bound(cx.config));
         match message {
-            ResourceMessage::Request(request) if request.fits(&cx.config.resources) => {
+            Message::Request(request) if request.fits(&cx.config.resources) => {
                 let key = (from, request.ticket);
                 if !self.queue.note(key, &request, cx.now.time, until, limit) {
                     return;
@@ -117,7 +119,7 @@ impl Witness {
                     true => Answer::Heard,
                     false => self.answer(from, &request, until, cx),
                 };
-                send(from, ResourceMessage::Answer(request.ticket, answer), cx);
+                send(from, &Message::Answer(request.ticket, answer), cx);
                 if request.watched.is_none() {
                     self.send_forecast(from, &request, coordinator, cx);
                     if let Some(member) = coordinator.member(from.robot()) {
@@ -125,23 +127,25 @@ impl Witness {
                     }
                 }
             }
-            ResourceMessage::Release(ticket) => {
+            Message::Release(ticket) => {
                 self.table.release((from, ticket));
                 self.occupants.note_ticket(from, ticket.process, cx.config);
                 self.queue.release((from, ticket), cx.now.time, until, limit);
-                send(from, ResourceMessage::Answer(ticket, Answer::Released), cx);
+                send(from, &Message::Answer(ticket, Answer::Released), cx);
             }
-            ResourceMessage::AskEpochBound { boot, remembers } if from_witness => {
+            Message::AskEpochBound { boot, remembers } if from_witness => {
                 if is_asking && !remembers {
                     self.epoch_bound.receive_question(from);
                 }
-                if !self.occupants.lets_learn(from, boot, cx) {
+                if !register.lacks(from, boot, Features::PRESENCE)
+                    && !self.occupants.lets_learn(from, boot, cx)
+                {
                     return;
                 }
                 let (remembers, highest) = (self.epoch_bound.remembers(), self.highest());
                 send(
                     from,
-                    ResourceMessage::EpochBound {
+                    &Message::EpochBound {
                         boot,
                         remembers,
                         highest,
@@ -149,7 +153,7 @@ impl Witness {
                     cx,
                 );
             }
-            ResourceMessage::EpochBound {
+            Message::EpochBound {
                 boot,
                 remembers,
                 highest,
@@ -179,7 +183,7 @@ impl Witness {
             }
             send(
                 from,
-                ResourceMessage::Answer(request.ticket, Answer::Forecast(turn.since(now))),
+                &Message::Answer(request.ticket, Answer::Forecast(turn.since(now))),
                 cx,
             );
         }
@@ -249,7 +253,13 @@ impl Witness {
     }
 
     /// `holds` says until when this node needs each resource for each watched robot.
-    pub(super) fn step(&mut self, coordinator: &Coordinator, holds: &Holds, cx: &mut Context<'_>) {
+    pub(super) fn step(
+        &mut self,
+        coordinator: &Coordinator,
+        register: &Register,
+        holds: &Holds,
+        cx: &mut Context<'_>,
+    ) {
         self.follow(coordinator, cx);
         let now = cx.now.time;
         let must_ask = !self.knows_epoch_bound(cx.config) && !coordinator.is_blank();
@@ -260,7 +270,7 @@ impl Witness {
         let is_due = self.next.get_or_insert_default().is_due(now, cx.config.retry);
         if is_due {
             self.queue.expire(now);
-            self.occupants.step(&self.table, coordinator, cx);
+            self.occupants.step(&self.table, coordinator, register, cx);
             if must_ask {
                 self.ask_epoch_bound(coordinator, cx);
             }
@@ -278,9 +288,9 @@ impl Witness {
                 self.queue
                     .serve(&cx.config.resources, &self.table, &occupants, highest, now)
             {
-                send(node, ResourceMessage::Answer(ticket, Answer::Offer(grant)), cx);
+                send(node, &Message::Answer(ticket, Answer::Offer(grant)), cx);
             }
-            self.send_bookings(cx);
+            self.send_bookings(coordinator.witness().id(), cx);
         }
     }
 
@@ -308,7 +318,7 @@ impl Witness {
             });
     }
 
-    fn send_bookings(&mut self, cx: &mut Context<'_>) {
+    fn send_bookings(&mut self, me: NodeId, cx: &mut Context<'_>) {
         if !self.bookings.is_due(cx.now.time, cx.config.heartbeat) {
             return;
         }
@@ -316,8 +326,11 @@ impl Witness {
         let Some(bookings) = self.queue.bookings(&cx.config.resources, &occupants, cx.now.time) else {
             return;
         };
-        let message = Message::Resource(cx.config.edition, ResourceMessage::Chargers(bookings));
-        cx.out.broadcast(Class::State, message);
+        let content = (cx.config.edition, Message::Chargers(bookings));
+        // This witness may be a robot too, and no node hears its own broadcast.
+        for to in [Destination::Robots, Destination::Node(me)] {
+            cx.out.send_extension(to, Class::State, resource::KIND, &content);
+        }
     }
 
     fn ask_epoch_bound(&mut self, coordinator: &Coordinator, cx: &mut Context<'_>) {
@@ -332,12 +345,12 @@ impl Witness {
         {
             return store(self.epoch_bound.stored(), cx);
         }
-        let question = ResourceMessage::AskEpochBound {
+        let question = Message::AskEpochBound {
             boot,
             remembers: self.epoch_bound.remembers(),
         };
         for other in quorum.all().iter().filter(|node| **node != me) {
-            send(*other, question.clone(), cx);
+            send(*other, &question, cx);
         }
     }
 }

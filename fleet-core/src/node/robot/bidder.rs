@@ -211,15 +211,18 @@ impl Bidder {
         if let Some((told, news)) = work.news().pending_of(task)
             && (told >= epoch || *news == News::Done)
         {
-            let report = Message::Report {
-                task,
-                epoch: told,
-                news: news.clone(),
-                results: work.news().results_of(task),
-            };
-            return cx
-                .out
-                .send(from, Class::Control, report.within(cx.config.limits.frame));
+            let (epoch, news) = (told, news.clone());
+            let (report, results) = (
+                Message::Report { task, epoch, news },
+                work.news().results_of(task),
+            );
+            return cx.out.send_with_results(
+                &[from],
+                Class::Control,
+                report,
+                results,
+                cx.config.limits.frame,
+            );
         }
         let mut wanted: SortedSet<u32> = core::mem::take(&mut award.rebid).into_iter().collect();
         let refusal = match work.tasks().get(task).map(Held::epoch) {

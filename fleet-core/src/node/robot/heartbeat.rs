@@ -112,10 +112,10 @@ impl Heartbeats {
             orders: ordered.map(|held| (held.id(), held.order())).collect(),
             drain: service.drain().into(),
             adrift: self.leader == Leader::Lost,
-            results: work.news().pending_results(),
         });
-        let heartbeat = heartbeat.within(cx.config.limits.message());
-        cx.out.send_each(tasks.quorum().all(), Class::State, heartbeat);
+        let (results, limit) = (work.news().pending_results(), cx.config.limits.message());
+        cx.out
+            .send_with_results(tasks.quorum().all(), Class::State, heartbeat, results, limit);
         self.next = cx.now.time + self.pace(work, cx.config);
     }
 
@@ -140,8 +140,7 @@ impl Heartbeats {
         if !receivers.is_empty() {
             let hello = Message::Hello {
                 boot: self.boot,
-                robot: work.robot().clone(),
-                restriction: service.restriction().clone(),
+                robot: service.restriction().encode(work.robot()),
             };
             cx.out.send_each(receivers, Class::State, hello);
         }
@@ -181,6 +180,8 @@ fn show_revisions(tasks: &Tasks, cx: &mut Context<'_>) {
     let changed: Vec<_> = changed.collect();
     if !changed.is_empty() {
         let message = ChangeMessage::Holds(changed);
-        cx.out.send_each(tasks.quorum().all(), Class::Control, message);
+        for witness in tasks.quorum().all() {
+            cx.out.send_change(*witness, &message);
+        }
     }
 }

@@ -20,7 +20,6 @@ use crate::holdup::Holdups;
 use crate::ids::{NodeId, TaskId};
 use crate::message::{Answer, Lot};
 use crate::objective::Cost;
-use crate::planted::{self, Bug};
 use crate::schedule::{Job, Quote, Schedule};
 use crate::sorted::SortedMap;
 use crate::standing::Standing;
@@ -158,12 +157,8 @@ impl Offers {
         while self.lots.len() >= cx.config.limits.lots {
             self.lots.pop_first();
         }
-        let mut task = Arc::new(lot.task);
-        if planted::is(Bug::TaskWithoutActions) {
-            task = Task::without_details(&task);
-        }
         let offered = Offered {
-            task,
+            task: Arc::new(lot.task),
             first_stop: lot.first_stop,
             key: work.new_key(),
             unmeasured: Some(lot.standing),
@@ -280,7 +275,11 @@ impl Offered {
             }
             price::surcharge(&self.task, situation.work).add_to(job, travel);
         }
-        price::of_task(&self.task, self.job.as_ref(), situation, travel)
+        match price::of_task(&self.task, self.job.as_ref(), situation, travel) {
+            // A coordinator of an earlier build would drop the frame.
+            Err(Decline::Own(_)) => Err(Decline::TooCostly),
+            quote => quote,
+        }
     }
 
     /// The bid for a lot that costs `own` beside what the robot has: what the lot costs beside all that the robot is to

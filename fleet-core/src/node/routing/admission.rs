@@ -6,32 +6,18 @@ use crate::agreement;
 use crate::coordinator::Coordinator;
 use crate::ids::NodeId;
 use crate::message::Introduction;
-use crate::message::halts::Cover;
 use crate::node::Node;
 use crate::node::admission::gate::Step;
 use crate::node::admission::introduce::Form;
+use crate::node::halts::cover_in;
 use crate::output::{Event, Outside};
 use crate::strategy::Distributed;
 use crate::time::Time;
 use crate::travel::Travel;
 
 impl Node {
-    /// Another process says who it is. If this node cannot complete a short introduction, it asks for the whole one.
-    pub(super) fn handle_introduction(
-        &mut self,
-        now: Time,
-        from: NodeId,
-        other: Introduction,
-        travel: &mut dyn Travel,
-    ) {
-        if other.shared.is_none() {
-            self.introduced(now, (from, Form::Whole), &other, travel);
-        } else if let Some(whole) = self.introducer().complete(now, from, other) {
-            self.introduced(now, (from, Form::Short), &whole, travel);
-        }
-    }
-
-    fn introduced(
+    /// Another process says who it is.
+    pub(super) fn introduced(
         &mut self,
         now: Time,
         (from, form): (NodeId, Form),
@@ -78,9 +64,10 @@ impl Node {
     ) {
         // A robot that is still joining may not know its witnesses yet.
         let is_own_witness = self.config.is_witness(from) || (is_witness && !self.takes_part());
-        if is_own_witness && self.robot.is_some() && !other.halts.is_empty() {
-            let (halts, ended) = (other.halts.clone(), Vec::new());
-            let cover = Cover { halts, ended };
+        if is_own_witness
+            && self.robot.is_some()
+            && let Some(cover) = cover_in(other)
+        {
             self.with(now, travel, |node, cx| node.halts().take_cover(&cover, cx));
         }
         if !is_witness && other.inside && self.parts.halts.table().covers(from.robot()) {

@@ -3,8 +3,14 @@
 use crate::ids::NodeId;
 use crate::message::{Between, Heartbeat, Message};
 use crate::node::Node;
+use crate::node::admission::introduce::Form;
 use crate::node::admission::register::Passage;
+use crate::node::admission::short_introduction;
+use crate::node::link::pieces;
+use crate::node::orders::requests;
+use crate::node::witnesses::{identity, observer, succession};
 use crate::output::Event;
+use crate::stop_result::StopResult;
 use crate::time::Time;
 use crate::travel::Travel;
 use crate::wire::{self, FrameError};
@@ -27,35 +33,76 @@ impl Node {
             }
             return Err(FrameError::Version(version));
         }
-        let limits = &self.config.limits;
-        let (message, tag) = match wire::decode_tagged(frame, limits.frame)? {
-            (Message::Piece(piece), _) => match self.link.receive_piece(from, piece, limits)? {
-                Some(whole) => wire::decode_tagged(&whole, limits.message())?,
-                None => return Ok(()),
-            },
-            whole => whole,
-        };
-        match message {
-            Message::Identity(message) => self.handle_identity(now, from, message, travel),
-            _ if !self.identity().is_of_own_fleet(now, from, tag) => {}
-            Message::Introduction(other) => self.handle_introduction(now, from, other, travel),
-            Message::Succession(message) => {
+        if wire::extension(frame) != Some(pieces::KIND) {
+            return self.read_message(now, from, frame, travel);
+        }
+        let whole = self.link.receive_piece(from, frame, &self.config.limits)?;
+        whole.map_or(Ok(()), |whole| self.read_message(now, from, &whole, travel))
+    }
+
+    fn read_message(
+        &mut self,
+        now: Time,
+        from: NodeId,
+        frame: &[u8],
+        travel: &mut dyn Travel,
+    ) -> Result<(), FrameError> {
+        let (limit, (tag, frame)) = (self.config.limits.message(), wire::untagged(frame));
+        if wire::extension(frame) == Some(identity::KIND) {
+            self.handle_identity(now, from, wire::decode_extension(frame, limit)?, travel);
+            return Ok(());
+        }
+        if !self.identity().is_of_own_fleet(now, from, tag) {
+            return Ok(());
+        }
+        match wire::extension(frame) {
+            None => {
+                let (message, results) = wire::decode_with_results(frame, limit)?;
+                if !wire::is_fallback(frame) {
+                    self.take_message(now, from, message, &results, travel);
+                }
+            }
+            Some(short_introduction::KIND) => {
+                let short = wire::decode_extension(frame, limit)?;
+                if let Some(other) = self.introducer().complete(now, from, short) {
+                    self.introduced(now, (from, Form::Short), &other, travel);
+                }
+            }
+            Some(succession::KIND) => {
+                let message = wire::decode_extension(frame, limit)?;
                 if let Some(edition) = self.succession().receive(now, from, message) {
                     self.take_edition(edition, now);
                 }
             }
-            Message::Request(_) if !self.me.is_admitted() => {}
-            Message::Request(message) => self.handle_request(now, from, message, travel),
-            message => self.take_message(now, from, message, travel),
+            Some(_) if !self.me.is_admitted() => {}
+            Some(requests::KIND) => {
+                self.handle_request(now, from, wire::decode_extension(frame, limit)?, travel)
+            }
+            Some(observer::KIND) => {
+                let message = wire::decode_extension(frame, limit)?;
+                self.with(now, travel, |node, cx| {
+                    node.handle_for_observer(from, message, cx)
+                });
+            }
+            Some(_) => self.with(now, travel, |node, cx| node.handle_extension(from, frame, cx)),
         }
         Ok(())
     }
 
-    fn take_message(&mut self, now: Time, from: NodeId, message: Message, travel: &mut dyn Travel) {
-        if let Message::Heartbeat(Heartbeat { edition, .. })
-        | Message::Witness(edition, Between::Digest(_), _) = &message
-        {
-            self.succession().compare_editions(from, *edition);
+    fn take_message(
+        &mut self,
+        now: Time,
+        from: NodeId,
+        message: Message,
+        results: &[StopResult],
+        travel: &mut dyn Travel,
+    ) {
+        match &message {
+            Message::Introduction(other) => return self.introduced(now, (from, Form::Whole), other, travel),
+            Message::Heartbeat(Heartbeat { edition, .. }) | Message::Witness(edition, Between::Digest(_)) => {
+                self.succession().compare_editions(from, *edition);
+            }
+            _ => {}
         }
         let passage = self.introducer().pass(now, from, &message);
         if passage == Passage::Successor {
@@ -68,7 +115,7 @@ impl Node {
                 self.parts.lineage.confirm(is_halted, &mut self.out);
             }
             self.with(now, travel, |node, cx| {
-                node.handle_with_results(from, message, cx)
+                node.handle_with_results(from, message, results, cx)
             });
             self.introducer().see_unreported(now);
         }

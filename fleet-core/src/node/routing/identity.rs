@@ -4,13 +4,11 @@ use crate::edition::Edition;
 use crate::identity::{Identity, Tag};
 use crate::ids::NodeId;
 use crate::ledger::Entry;
-use crate::message::identity::IdentityMessage;
 use crate::node::Node;
-use crate::node::witnesses::identity::{Advance, Loss, Transition, addressees};
+use crate::node::witnesses::identity::{Advance, IdentityMessage, Loss, Transition, addressees};
 use crate::orders::{Order, Outcome, Progress, Stage};
 use crate::planted::{self, Bug};
 use crate::time::Time;
-use crate::transport::Class;
 use crate::transport::Destination;
 use crate::travel::Travel;
 
@@ -24,6 +22,8 @@ impl Node {
     ) {
         let had = self.parts.lineage.tag();
         match message {
+            // The reader of frames has looked at the tag already.
+            IdentityMessage::Tag(_) => {}
             IdentityMessage::Card(card, asks) => {
                 if !planted::is(Bug::NoFleetCheck) || self.parts.lineage.identity().is_none() {
                     let transition = self.identity().judge_card(from, &card, now);
@@ -105,7 +105,7 @@ impl Node {
         for node in addressees(&identity) {
             match node == self.me.id {
                 true => self.take_decree(identity.clone(), edition.clone(), now, travel),
-                false => self.out.send(node, Class::Control, message.clone()),
+                false => message.send(Destination::Node(node), &mut self.out),
             }
         }
         self.identity().ask_for_cards(now);

@@ -82,10 +82,15 @@ impl Node {
         };
         act(&mut node, &mut cx);
         loop {
-            while let Some(message) = cx.out.next_own() {
-                node.handle_with_results(node.me.id, message, &mut cx);
+            while let Some((message, results)) = cx.out.next_own() {
+                node.handle_with_results(node.me.id, message, &results, &mut cx);
             }
             node.step_strategy(&mut cx);
+            while let Some(frame) = cx.out.next_own_extension() {
+                if node.me.is_admitted() {
+                    node.handle_extension(node.me.id, &frame, &mut cx);
+                }
+            }
             node.step_parts(&mut cx);
             if cx.out.has_no_own() {
                 break;

@@ -2,55 +2,72 @@
 
 use super::Routing;
 use crate::context::Context;
+use crate::features::Features;
 use crate::ids::NodeId;
-use crate::message::witnesses::ObserverMessage;
-use crate::message::{Between, Heartbeat, Message, Shortlist};
+use crate::message::{Between, Compare, Heartbeat, Message};
 use crate::node::admission::calendar;
 use crate::node::link::drops::misdirected;
+use crate::node::witnesses::observer::ObserverMessage;
 use crate::stop_result::StopResult;
 use crate::wire;
 
 impl Routing<'_> {
     /// Handles a message, and the results that have come with it.
-    pub(super) fn handle_with_results(&mut self, from: NodeId, mut message: Message, cx: &mut Context<'_>) {
-        let mut results = message.take_results();
-        if matches!(message, Message::Witness(..)) && !cx.config.is_witness(from) {
-            results.clear();
-        }
+    pub(super) fn handle_with_results(
+        &mut self,
+        from: NodeId,
+        message: Message,
+        results: &[StopResult],
+        cx: &mut Context<'_>,
+    ) {
+        let may_tell = match message {
+            Message::Report { .. } | Message::Heartbeat(_) => true,
+            Message::Witness(..) => cx.config.is_witness(from),
+            _ => false,
+        };
+        let results = if may_tell { results } else { &[] };
         // The journal must have the results before the witness confirms the end of their task.
-        self.keep_results(&results, cx);
-        match message {
-            Message::Observer(message) => self.handle_for_observer(from, message, cx),
-            message => self.handle_message(from, message, cx),
-        }
+        self.keep_results(results, cx);
+        self.handle_message(from, message, cx);
         // The message may have brought the task itself.
-        self.keep_results(&results, cx);
+        self.keep_results(results, cx);
     }
 
-    /// Handles a message about observers, and the frame of a robot that may be in it.
-    fn handle_for_observer(&mut self, from: NodeId, message: ObserverMessage, cx: &mut Context<'_>) {
+    /// Handles a frame about observers, and the frame of a robot that may be in it.
+    pub(super) fn handle_for_observer(
+        &mut self,
+        from: NodeId,
+        message: ObserverMessage,
+        cx: &mut Context<'_>,
+    ) {
         let Some((sender, frame)) = self.observer().receive(from, message, cx) else {
             return;
         };
-        match wire::decode(&frame, cx.config.limits.message()) {
-            Ok(message) => self.handle_message(sender, message, cx),
-            Err(error) => self.parts.drops.add_unreadable(error, &frame, from),
+        match wire::extension(&frame) {
+            Some(_) => self.handle_extension(sender, &frame, cx),
+            None => match wire::decode(&frame, cx.config.limits.message()) {
+                Ok(message) => self.handle_message(sender, message, cx),
+                Err(error) => self.parts.drops.add_unreadable(error, &frame, from),
+            },
         }
     }
 
-    fn handle_message(&mut self, from: NodeId, message: Message, cx: &mut Context<'_>) {
-        self.observer().pass_on_message(from, &message, cx);
-        let Some(mut message) = self.route(from, message, cx) else {
-            return;
-        };
+    pub(super) fn handle_extension(&mut self, from: NodeId, frame: &[u8], cx: &mut Context<'_>) {
+        self.observer().pass_on_extension(from, frame, cx);
+        if let Err(error) = self.route(from, frame, cx) {
+            self.parts.drops.add_unreadable(error, frame, from);
+        }
+    }
+
+    pub(super) fn handle_message(&mut self, from: NodeId, mut message: Message, cx: &mut Context<'_>) {
         let from_witness = cx.config.is_witness(from);
         if self.parts.observing.serves(from) && !from_witness {
-            if let (Message::Witness(_, between, _), Some(coordinator)) = (message, self.coordinator.as_mut())
-            {
+            if let (Message::Witness(_, between), Some(coordinator)) = (message, self.coordinator.as_mut()) {
                 coordinator.answer_observer(from, between, cx);
             }
             return;
         }
+        self.observer().pass_on_message(from, &message, cx);
         if let Message::Heard(heard) = &mut message {
             self.parts.apart.excuse(heard);
         }
@@ -86,7 +103,7 @@ impl Routing<'_> {
                     coordinator.handle_message(from.robot(), message, cx);
                 }
             }
-            Message::Shortlist(Shortlist::Ask) => {
+            Message::Compare(question) if question == Compare::shortlist() => {
                 if let Some(coordinator) = self.coordinator {
                     coordinator.repeat_shortlist(from, cx);
                 }
@@ -95,12 +112,8 @@ impl Routing<'_> {
             | Message::Bundles(_)
             | Message::Tasks { .. }
             | Message::Compare(_)
-            | Message::Shortlist(_)
             | Message::Cells(_) => {
-                if let (
-                    Some(coordinator),
-                    Message::Tasks { tasks, .. } | Message::Shortlist(Shortlist::Tasks(tasks)),
-                ) = (&mut *self.coordinator, &message)
+                if let (Some(coordinator), Message::Tasks { tasks, .. }) = (&mut *self.coordinator, &message)
                 {
                     let live = tasks.iter().filter(|posting| !posting.state.phase.is_terminal());
                     let live = live.take(cx.config.limits.batch);
@@ -110,7 +123,7 @@ impl Routing<'_> {
                     distributed.handle_message(from, message, cx);
                 }
             }
-            Message::Advice { ref tasks } => {
+            Message::Advice { ref tasks, .. } => {
                 if let Some(robot) = self.robot
                     && from_witness
                 {
@@ -123,6 +136,7 @@ impl Routing<'_> {
                 }
             }
             Message::Regime(regime) => self.parts.switch.adopt(regime, self.coordinator.as_mut(), cx),
+            Message::Introduction(_) => {} // the gate's
             Message::Halts(halts) => {
                 if let Some(robot) = self.robot
                     && from_witness
@@ -131,15 +145,13 @@ impl Routing<'_> {
                 }
                 self.halts().take_flags(from, halts, cx);
             }
-            Message::Witness(_, Between::Recover { boot, .. }, _)
+            Message::Witness(_, Between::Recover { boot, .. })
                 if from_witness && !self.lets_recover(from, boot, cx) => {}
-            Message::Witness(edition, between, _) => {
+            Message::Witness(edition, between) => {
                 if let Some(coordinator) = self.coordinator {
                     coordinator.handle_witness(from, edition, between, cx);
                 }
             }
-            // The reader of frames or a part has taken all other kinds.
-            _ => {}
         }
     }
 
@@ -149,7 +161,7 @@ impl Routing<'_> {
         let has_documents = self.store.lets_recover(witness, boot);
         let coordinator = self.coordinator.as_mut();
         let has_commitments = coordinator.is_some_and(|own| own.has_shared_commitments(witness, boot, cx));
-        has_documents && has_commitments
+        has_documents && (has_commitments || self.me.register().lacks(witness, boot, Features::COMMITMENTS))
     }
 
     /// Shows a message to the parts that only take note of it.

@@ -1,31 +1,29 @@
-//! The list of a node's [parts](crate::node::part), the messages that each part gets, and the order of their steps.
+//! The list of a node's [parts](crate::node::part), the frames that each part gets, and the order of their steps.
 //!
-//! A new part needs a line in the list. If it has messages, or something to do after each input, it also needs a line in
+//! A new part needs a line in the list. If it has frames, or something to do after each input, it also needs a line in
 //! [`Routing::route`] or in [`Routing::step_parts`].
 
 use alloc::vec::Vec;
 
 use super::Routing;
 use crate::context::Context;
-use crate::coordinator::Coordinator;
+use crate::coordinator::{Coordinator, reach};
 use crate::ids::{NodeId, RobotId};
-use crate::ledger::Entry;
-use crate::ledger::commitment::CommitmentMessage;
-use crate::message::Message;
-use crate::message::briefing::BriefingMessage;
+use crate::ledger::commitment::{self, CommitmentMessage};
+use crate::ledger::{Entry, change};
 use crate::node::admission::clocks::Clocks;
 use crate::node::allocation::cut_off::Apart;
-use crate::node::allocation::estimates::Estimates;
+use crate::node::allocation::estimates::{self, Estimates};
 use crate::node::allocation::mode::Ladder;
 use crate::node::allocation::prices::{self, PriceNotices};
-use crate::node::allocation::progress;
 use crate::node::allocation::regime::Switch;
-use crate::node::charging::charge::ChargeOrders;
+use crate::node::allocation::{briefing, progress};
+use crate::node::charging::charge::{self, ChargeOrders};
 use crate::node::charging::top_up::TopUps;
-use crate::node::halts::Halts;
+use crate::node::halts::{self, Halts};
 use crate::node::link::drops::DropCounts;
 use crate::node::movement::Movement;
-use crate::node::orders::confirmation::Attempts;
+use crate::node::orders::confirmation::{self, Attempts};
 use crate::node::orders::intake::Orders;
 use crate::node::orders::requests::{Awaited, Client};
 use crate::node::orders::task_change::Changes;
@@ -44,9 +42,10 @@ use crate::node::witnesses::roster::Roster;
 use crate::node::witnesses::succession::Rotation;
 use crate::orders::Rights;
 use crate::regime::Strategy;
-use crate::store::{RECEIPTS, Store};
+use crate::store::{self, RECEIPTS, Store};
 use crate::time::Time;
-use crate::transport::Class;
+use crate::wire::{self, FrameError, decode_extension as read};
+use crate::{message, movement, resource, rollout};
 
 /// Declares the parts as the fields of [`Parts`], which passes each method of [`Part`] on to all of them in this order.
 macro_rules! parts {
@@ -122,56 +121,71 @@ parts! {
 }
 
 impl Routing<'_> {
-    /// Passes a message to the part that it is for. Returns it if it is for the robot or the coordinator.
-    pub(super) fn route(&mut self, from: NodeId, message: Message, cx: &mut Context<'_>) -> Option<Message> {
-        let (me, parts) = (self.me, &mut *self.parts);
+    /// Passes a frame to the part that has its kind.
+    pub(super) fn route(
+        &mut self,
+        from: NodeId,
+        frame: &[u8],
+        cx: &mut Context<'_>,
+    ) -> Result<(), FrameError> {
+        let (me, parts, limit) = (self.me, &mut *self.parts, cx.config.limits.message());
         let (robot, coordinator) = (self.robot.as_mut(), self.coordinator.as_mut());
-        match message {
-            message if !me.is_admitted() => return Some(message),
-            Message::Halt(message) => self.halts().receive(from, message, cx),
-            Message::Resource(edition, message) => self.resources().receive(from, (edition, message), cx),
-            Message::Presence(message) => self.resources().receive_presence(from, message, cx),
-            Message::Traffic(message) => self.movement().receive(from, message, cx),
-            Message::Store(message) => self.store.handle(self.store_host(cx.config), from, message, cx),
-            Message::Commitment(message) => self.handle_commitments(from, message, cx),
-            Message::Reach(message) if cx.config.is_witness(from) => {
-                coordinator?.handle_reach(from, message, cx)
+        match wire::extension(frame).ok_or(FrameError::Damaged)? {
+            halts::KIND => self.halts().receive(from, read(frame, limit)?, cx),
+            resource::KIND => self.resources().receive(from, read(frame, limit)?, cx),
+            resource::PRESENCE_KIND => self.resources().receive_presence(from, read(frame, limit)?, cx),
+            movement::KIND => self.movement().receive(from, read(frame, limit)?, cx),
+            store::KIND => self
+                .store
+                .handle(self.store_host(cx.config), from, read(frame, limit)?, cx),
+            commitment::KIND => self.handle_commitments(from, read(frame, limit)?, cx),
+            reach::KIND => {
+                let message = read(frame, limit)?;
+                if let Some(coordinator) = coordinator
+                    && cx.config.is_witness(from)
+                {
+                    coordinator.handle_reach(from, message, cx);
+                }
             }
-            Message::Handover(message) => {
-                let parcel = parts
-                    .handover
-                    .receive(from, message, parts.rotation.rules(), me.id, cx)?;
-                handover::take_parcel(from, parcel, self.halts(), cx);
+            handover::KIND => {
+                let (message, rules) = (read(frame, limit)?, parts.rotation.rules());
+                if let Some(parcel) = parts.handover.receive(from, message, rules, me.id, cx) {
+                    handover::take_parcel(from, parcel, self.halts(), cx);
+                }
             }
-            Message::Confirmation(message) => {
-                let resources = &mut parts.resources;
+            confirmation::KIND => {
+                let (message, resources) = (read(frame, limit)?, &mut parts.resources);
                 parts
                     .confirmations
                     .receive(from, message, coordinator, resources, cx);
             }
-            Message::Change(message) => {
-                let answer = parts.changes.receive(from, message, robot, coordinator, cx)?;
-                cx.out.send(from, Class::Control, answer);
+            change::KIND => {
+                let message = read(frame, limit)?;
+                if let Some(answer) = parts.changes.receive(from, message, robot, coordinator, cx) {
+                    cx.out.send_change(from, &answer);
+                }
             }
-            Message::Briefing(message) if cx.config.is_witness(from) => {
-                robot?.take_briefing(from, message.stamp, message.briefing, cx);
-            }
-            Message::Prices(message) => prices::receive(from, message, robot, coordinator, cx),
-            Message::Progress(message) => progress::receive(from, message, robot, coordinator, cx),
-            Message::Estimate(message) => parts.estimates.receive(from, message, robot, cx),
-            Message::Charge(message) => {
-                let may_top_up = parts.top_ups.is_allowed();
+            message::briefing::KIND => briefing::receive(from, read(frame, limit)?, robot, cx)?,
+            message::prices::KIND => prices::receive(from, read(frame, limit)?, robot, coordinator, cx),
+            message::progress::KIND => progress::receive(from, read(frame, limit)?, robot, coordinator, cx),
+            estimates::KIND => parts.estimates.receive(from, read(frame, limit)?, robot, cx),
+            charge::KIND => {
+                let (message, may_top_up) = (read(frame, limit)?, parts.top_ups.is_allowed());
                 parts.charge_orders.receive(from, message, robot, may_top_up, cx);
             }
-            Message::Rollout(message) => {
+            rollout::KIND => {
+                let message: rollout::Message = read(frame, limit)?;
+                if !message.is_valid() {
+                    return Err(FrameError::Damaged);
+                }
                 parts.settings.receive(from.robot(), &message, cx.now.time);
                 parts
                     .updates
                     .receive(from, message, coordinator.is_some(), me.boot, cx);
             }
-            message => return Some(message),
+            _ => return Err(FrameError::Damaged),
         }
-        None
+        Ok(())
     }
 
     /// Lets the robot choose its tasks if the strategy asks for that, and looks which witnesses are heard.
@@ -222,12 +236,12 @@ impl Routing<'_> {
         if let Some(robot) = self.robot {
             let (distributed, follower) = (self.distributed.as_mut(), parts.movement.follower());
             parts.apart.step(robot, distributed, &parts.hearing, follower, cx);
-            parts.price_notices.step(robot, cx);
+            parts.price_notices.step(robot, me, cx);
         }
         let hindrances = (&parts.resources, &parts.movement);
-        progress::step(self.robot.as_mut(), self.coordinator.as_mut(), hindrances, cx);
+        progress::step(self.robot.as_mut(), self.coordinator.as_mut(), hindrances, me, cx);
         if let Some(coordinator) = self.coordinator {
-            parts.top_ups.step(coordinator, &parts.resources, cx);
+            parts.top_ups.step(coordinator, &parts.resources, me, cx);
         }
         if let Some((version, receipts)) = self.storing().step(has_majority, cx) {
             // The next step tries again.
@@ -239,11 +253,7 @@ impl Routing<'_> {
         }
         self.movement().step(cx);
         if let Some(coordinator) = self.coordinator {
-            for (robot, briefing) in coordinator.take_briefings() {
-                let stamp = (me.boot, cx.now.time);
-                cx.out
-                    .send(robot.node(), Class::Control, BriefingMessage { stamp, briefing });
-            }
+            briefing::step(coordinator, me, cx);
         }
         self.step_settings(has_majority, cx);
         self.step_roster(has_majority, cx);

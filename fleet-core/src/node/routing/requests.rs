@@ -3,18 +3,16 @@
 use alloc::string::ToString;
 use alloc::vec::Vec;
 
-use crate::bytes::encode;
+use crate::agreement::encode;
 use crate::halt::Halt;
 use crate::ids::{NodeId, RobotId, TaskId};
 use crate::membership::Member;
-use crate::message::requests::RequestMessage;
 use crate::node::Node;
-use crate::node::orders::requests::HEAD;
-use crate::orders::answers::{RobotStatus, TaskEnd, TaskStatus};
+use crate::node::orders::requests::{HEAD, KIND, RequestMessage, RobotStatus, TaskEnd, TaskStatus};
 use crate::orders::{Command, Order, Progress, Refusal, Right, Stage};
 use crate::output::Event;
 use crate::time::Time;
-use crate::transport::Class;
+use crate::transport::{Class, Destination};
 use crate::travel::Travel;
 use crate::waiting::Waiting;
 
@@ -208,7 +206,9 @@ impl Node {
     fn answer(&mut self, now: Time, to: NodeId, answer: RequestMessage) {
         match to == self.me.id {
             true => self.parts.client.receive(to, answer, now),
-            false => self.out.send(to, Class::Control, answer),
+            false => self
+                .out
+                .send_extension(Destination::Node(to), Class::Control, KIND, &answer),
         }
     }
 

@@ -14,13 +14,13 @@ use super::decisions::Decision;
 use crate::context::Context;
 use crate::coordinator::Coordinator;
 use crate::ids::RobotId;
-use crate::message::rollout::RolloutMessage;
 use crate::node::robot::RobotRole;
+use crate::rollout::{KIND, Message};
 use crate::settings::{DOCUMENT, FleetSettings, Trial, Verdict};
 use crate::sorted::{SortedMap, SortedSet};
 use crate::store::Store;
 use crate::time::{Repeat, Time};
-use crate::transport::Class;
+use crate::transport::{Class, Destination};
 
 /// What a node has seen of one trial. A restart loses it, and only costs time.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -111,12 +111,7 @@ impl Evidence {
     }
 
     /// Returns what the robot has to tell the witnesses. A halted robot proves nothing.
-    fn follow_health(
-        &mut self,
-        is_healthy: bool,
-        is_halted: bool,
-        cx: &Context<'_>,
-    ) -> Option<RolloutMessage> {
+    fn follow_health(&mut self, is_healthy: bool, is_halted: bool, cx: &Context<'_>) -> Option<Message> {
         self.has_relapsed |= self.was_healthy && !is_healthy;
         self.was_healthy = is_healthy;
         if is_healthy && self.before == Before::Ill {
@@ -126,10 +121,8 @@ impl Evidence {
         let (version, has_passed) = (self.trial.version, !self.has_relapsed);
         let is_excused = self.before == Before::Ill;
         match has_proof || self.has_relapsed {
-            true => Some(RolloutMessage::Trial { version, has_passed }),
-            false => {
-                (self.before != Before::Healthy).then_some(RolloutMessage::Excused { version, is_excused })
-            }
+            true => Some(Message::Trial { version, has_passed }),
+            false => (self.before != Before::Healthy).then_some(Message::Excused { version, is_excused }),
         }
     }
 
@@ -159,17 +152,13 @@ impl Evidence {
 
 impl LiveSettings {
     /// Takes what a robot says of its health under the version on trial.
-    pub(crate) fn receive(&mut self, robot: RobotId, message: &RolloutMessage, now: Time) {
+    pub(crate) fn receive(&mut self, robot: RobotId, message: &Message, now: Time) {
         let Some(evidence) = &mut self.evidence else {
             return;
         };
         match *message {
-            RolloutMessage::Trial { version, has_passed } => {
-                evidence.receive(robot, version, has_passed, now)
-            }
-            RolloutMessage::Excused { version, is_excused } => {
-                evidence.receive_excuse(robot, version, is_excused)
-            }
+            Message::Trial { version, has_passed } => evidence.receive(robot, version, has_passed, now),
+            Message::Excused { version, is_excused } => evidence.receive_excuse(robot, version, is_excused),
             _ => {}
         }
     }
@@ -194,7 +183,10 @@ impl LiveSettings {
             return None;
         }
         if let Some(message) = message {
-            cx.out.send_each(cx.config.quorum().all(), Class::State, message);
+            for witness in cx.config.quorum().all() {
+                cx.out
+                    .send_extension(Destination::Node(*witness), Class::State, KIND, &message);
+            }
         }
         if store.is_writing(DOCUMENT) {
             return None;

@@ -5,13 +5,12 @@ use crate::config::Config;
 use crate::context::{Context, Moment};
 use crate::coordinator::Coordinator;
 use crate::ids::NodeId;
-use crate::message::rollout::RolloutMessage;
 use crate::node::part::Part;
 use crate::node::robot::RobotRole;
-use crate::rollout::{DOCUMENT, Leader, Rollout, Software, Updater, View};
+use crate::rollout::{DOCUMENT, KIND, Leader, Message, Rollout, Software, Updater, View};
 use crate::store::Store;
 use crate::time::{Repeat, Time};
-use crate::transport::Class;
+use crate::transport::{Class, Destination};
 
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(crate) struct Updates {
@@ -64,17 +63,17 @@ impl Updates {
     pub(crate) fn receive(
         &mut self,
         from: NodeId,
-        message: RolloutMessage,
+        message: Message,
         has_ledger: bool,
         boot: u32,
         cx: &Context<'_>,
     ) {
         match (message, &mut self.updater) {
-            (RolloutMessage::Status(status), _) if has_ledger => {
+            (Message::Status(status), _) if has_ledger => {
                 self.leader
                     .receive(from.robot(), status, cx.now.time, cx.config.limits.robots)
             }
-            (RolloutMessage::Order(order), Some(updater)) if cx.config.is_witness(from) => {
+            (Message::Order(order), Some(updater)) if cx.config.is_witness(from) => {
                 updater.obey(order, boot, cx.now.time)
             }
             _ => {}
@@ -88,8 +87,11 @@ impl Updates {
         updater.expire(cx.now.time);
         robot.hold_for_update(updater.hold(), updater.is_installing(), cx);
         if let Some(status) = updater.status(boot, robot.condition(), cx.now.time, cx.config.heartbeat) {
-            let message = RolloutMessage::Status(status);
-            cx.out.send_each(cx.config.quorum().all(), Class::State, message);
+            let message = Message::Status(status);
+            for witness in cx.config.quorum().all() {
+                cx.out
+                    .send_extension(Destination::Node(*witness), Class::State, KIND, &message);
+            }
         }
     }
 
@@ -120,8 +122,12 @@ impl Updates {
         let (rollout, now) = (self.rollout.as_ref()?, cx.now.time);
         self.leader.look(rollout, now, cx.config);
         for (robot, order) in self.leader.orders(rollout, now, cx.config) {
-            cx.out
-                .send(robot.node(), Class::Control, RolloutMessage::Order(order));
+            cx.out.send_extension(
+                Destination::Node(robot.node()),
+                Class::Control,
+                KIND,
+                &Message::Order(order),
+            );
         }
         if !decides {
             return None;

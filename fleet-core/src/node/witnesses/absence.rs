@@ -1,6 +1,7 @@
 //! A node's part when a [witness stays away](crate::ledger::absence): it obeys the document, and writes the next version.
 
 use crate::coordinator::Coordinator;
+use crate::features::Features;
 use crate::ids::{NodeId, RobotId};
 use crate::ledger::absence::{Absences, Stage, Watch};
 use crate::ledger::{Stamp, Witness};
@@ -78,7 +79,11 @@ impl Attendance {
 
     /// The next version of the document, if this node leads and one is due.
     fn watch_others(&mut self, witness: &Witness, store: &Store, now: Time) -> Option<Absences> {
-        if !witness.leads(now) || !witness.has_quorum(now) {
+        // An earlier build would go on listening to the witness that is left behind.
+        let leads = witness.leads(now)
+            && witness.has_quorum(now)
+            && !witness.one_there_lacks(Features::ABSENCES, now);
+        if !leads {
             self.watch = None;
             return None;
         }

@@ -6,21 +6,33 @@
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 
-use crate::bytes::encode;
+use serde::{Deserialize, Serialize};
+
+use crate::agreement::encode;
 use crate::config::Limits;
 use crate::context::Context;
 use crate::coordinator::{Coordinator, SubmitError};
 use crate::halt::Table;
 use crate::ids::{NodeId, TaskId, scramble_bytes};
 use crate::ledger::{Content, Entry, Order, Parcel, TaskRecord};
-use crate::message::witnesses::HandoverMessage;
 use crate::node::Succession;
 use crate::node::halts::HaltHandler;
 use crate::node::part::Part;
 use crate::output::{Event, Outbox};
 use crate::sorted::{Sort, SortedMap};
 use crate::time::{Repeat, Time};
-use crate::transport::Class;
+use crate::transport::{Class, Destination};
+
+/// The kind of the frames.
+pub(crate) const KIND: u8 = 87;
+
+/// New variants come last, because the number of a variant is part of the wire format.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub(crate) enum HandoverMessage {
+    Parcel(Parcel),
+    /// The witness has stored the parcel with this hash, but for these tasks.
+    Stored(u64, Vec<TaskId>),
+}
 
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(crate) struct Handover {
@@ -100,7 +112,8 @@ impl Handover {
         let message = HandoverMessage::Parcel(parcel.clone());
         for witness in cx.config.quorum().all() {
             if !self.stored_by.contains_key(witness) {
-                cx.out.send(*witness, Class::Control, message.clone());
+                cx.out
+                    .send_extension(Destination::Node(*witness), Class::Control, KIND, &message);
             }
         }
     }
@@ -198,7 +211,8 @@ pub(crate) fn take_parcel(from: NodeId, parcel: Parcel, halts: HaltHandler<'_>, 
     let hash = hash(&parcel);
     if let Some(refused) = store_content(parcel.0, halts, cx) {
         let answer = HandoverMessage::Stored(hash, refused);
-        cx.out.send(from, Class::Control, answer);
+        cx.out
+            .send_extension(Destination::Node(from), Class::Control, KIND, &answer);
     }
 }
 

@@ -6,35 +6,66 @@
 
 use alloc::vec::Vec;
 
+use serde::{Deserialize, Serialize};
+
+use super::{identity, succession};
 use crate::context::Context;
 use crate::coordinator::Coordinator;
 use crate::ids::{NodeId, RobotId};
-use crate::ledger::Entry;
-use crate::message::Message;
-use crate::message::witnesses::{Details, ObserverMessage};
+use crate::ledger::{Entry, commitment};
+use crate::message::{KINDS, Message, prices, progress};
 use crate::node::admission::process::Process;
-use crate::node::halts::Halts;
+use crate::node::admission::short_introduction;
+use crate::node::halts::{self, Halts};
+use crate::node::orders::requests;
 use crate::node::part::Part;
 use crate::orders::Rights;
 use crate::output::{Event, Output, Outside};
 use crate::sorted::{SortedMap, SortedSet};
-use crate::store::{HALTS, Store};
+use crate::store::{HALTS, Store, Summary};
 use crate::time::{Repeat, Time};
-use crate::transport::Class;
-use crate::wire;
+use crate::transport::{Class, Destination};
+use crate::{movement, resource, wire};
 
+/// The kind of the frames.
+pub(crate) const KIND: u8 = 85;
 /// The most observers that a witness serves.
 const OBSERVERS: usize = 8;
-
-/// The kinds of messages that an observer sends.
-const SENT: [&str; 6] = [
-    "introduction",
-    "witness",
-    "observer",
-    "identity",
-    "request",
-    "succession",
+/// The frames of robots that an observer needs, beside their introductions, heartbeats and flags.
+const PASSED_ON: [u8; 7] = [
+    halts::KIND,
+    prices::KIND,
+    progress::KIND,
+    movement::KIND,
+    resource::KIND,
+    resource::PRESENCE_KIND,
+    commitment::KIND,
 ];
+/// The frames that an observer sends, beside its introductions and what it asks of the records.
+const SENT: [u8; 5] = [
+    KIND,
+    identity::KIND,
+    requests::KIND,
+    succession::KIND,
+    short_introduction::KIND,
+];
+
+/// New variants come last, because the number of a variant is part of the wire format.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub(crate) enum ObserverMessage {
+    /// To each witness, once a heartbeat. Only the one that is to pass on gets the details.
+    Follow(Option<Details>),
+    /// A frame of this node.
+    PassedOn(NodeId, Vec<u8>),
+    NotAllowed,
+}
+
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub(crate) struct Details {
+    documents: Summary,
+    /// The robots whose introductions the observer lacks.
+    strangers: Vec<RobotId>,
+}
 
 /// At an observer.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
@@ -55,13 +86,19 @@ pub(crate) fn may_leave(output: &Output) -> bool {
             entry,
             Entry::Started(_) | Entry::Witnesses(_) | Entry::Fleet(_) | Entry::Unseated
         ),
-        Output::Send(outgoing) => wire::name(&outgoing.frame).is_some_and(|name| SENT.contains(&name)),
+        Output::Send(outgoing) => match wire::extension(&outgoing.frame) {
+            Some(kind) => SENT.contains(&kind),
+            None => {
+                wire::kind(&outgoing.frame).is_some_and(|it| ["introduction", "witness"].contains(&KINDS[it]))
+            }
+        },
         Output::Event(_) => true,
     }
 }
 
-fn send(to: NodeId, message: ObserverMessage, cx: &mut Context<'_>) {
-    cx.out.send(to, Class::State, message);
+fn send(to: NodeId, message: &ObserverMessage, cx: &mut Context<'_>) {
+    cx.out
+        .send_extension(Destination::Node(to), Class::State, KIND, message);
 }
 
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
@@ -143,19 +180,16 @@ impl ObserverHandler<'_> {
         }
         let is_needed = matches!(
             message,
-            Message::Hello { .. }
-                | Message::Heartbeat(_)
-                | Message::Halts(_)
-                | Message::Halt(_)
-                | Message::Prices(_)
-                | Message::Progress(_)
-                | Message::Traffic(_)
-                | Message::Resource(..)
-                | Message::Presence(_)
-                | Message::Commitment(_)
+            Message::Hello { .. } | Message::Heartbeat(_) | Message::Halts(_)
         );
         if is_needed && !self.observing.served.is_empty() {
             self.pass_on(from, &wire::encode(message), cx);
+        }
+    }
+
+    pub(crate) fn pass_on_extension(&self, from: NodeId, frame: &[u8], cx: &mut Context<'_>) {
+        if wire::extension(frame).is_some_and(|kind| PASSED_ON.contains(&kind)) {
+            self.pass_on(from, frame, cx);
         }
     }
 
@@ -192,13 +226,13 @@ impl ObserverHandler<'_> {
                 documents: self.store.summary(),
                 strangers: core::mem::take(&mut observer.strangers).into_iter().collect(),
             });
-            send(*witness, ObserverMessage::Follow(details), cx);
+            send(*witness, &ObserverMessage::Follow(details), cx);
         }
     }
 
     fn serve(&mut self, observer: NodeId, details: Option<Details>, cx: &mut Context<'_>) {
         if !self.rights.trusts(observer) {
-            return send(observer, ObserverMessage::NotAllowed, cx);
+            return send(observer, &ObserverMessage::NotAllowed, cx);
         }
         let observers = &mut self.observing.served;
         if observers.len() >= OBSERVERS && !observers.contains_key(&observer) {
@@ -214,14 +248,15 @@ impl ObserverHandler<'_> {
         self.store.send_beyond(observer, &details.documents, cx);
         let strangers = details.strangers.into_iter().take(cx.config.limits.batch);
         for member in strangers.filter_map(|robot| coordinator.member(robot)) {
-            let (id, hello) = (member.robot().id().node(), wire::encode(&member.hello()));
-            send(observer, ObserverMessage::PassedOn(id, hello), cx);
+            let (boot, robot) = (member.boot(), member.as_introduced());
+            let (id, hello) = (robot.id().node(), wire::encode(&Message::Hello { boot, robot }));
+            send(observer, &ObserverMessage::PassedOn(id, hello), cx);
         }
     }
 
     fn pass_on(&self, from: NodeId, frame: &[u8], cx: &mut Context<'_>) {
         for (observer, _) in self.observing.served.iter().filter(|(_, (_, wants))| *wants) {
-            send(*observer, ObserverMessage::PassedOn(from, frame.into()), cx);
+            send(*observer, &ObserverMessage::PassedOn(from, frame.into()), cx);
         }
     }
 }

@@ -5,7 +5,7 @@ use core::cmp::Reverse;
 
 use serde::{Deserialize, Serialize};
 
-use crate::bytes::{decode, encode};
+use crate::agreement::{decode, encode};
 use crate::context::Context;
 use crate::coordinator::Coordinator;
 use crate::ids::RobotId;

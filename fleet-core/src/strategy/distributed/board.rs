@@ -3,9 +3,10 @@
 use alloc::collections::VecDeque;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
-use core::hash::Hash;
+use core::hash::{Hash, Hasher};
 use core::time::Duration;
 
+use crate::config::Config;
 use crate::epoch::Epoch;
 use crate::ids::{RobotId, TaskId};
 use crate::ledger::{Differences, Order, Phase, Sums, TaskRecord, TaskState};
@@ -13,7 +14,7 @@ use crate::message::{Posting, Scope};
 use crate::place::Place;
 use crate::sorted::{SortedMap, SortedSet};
 use crate::task::{OnLoss, Task};
-use crate::time::{Time, UtcTime};
+use crate::time::{Repeat, Time, UtcTime};
 
 /// One task. Its parts only grow, so that it does not matter in which order they are heard, and from whom.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -28,6 +29,16 @@ pub(super) struct Post {
     /// Its owner under this epoch does not seem to know. Witnesses that begin anew forget who owned what, so nobody may
     /// ever say so.
     doubted: Option<Epoch>,
+}
+
+/// Without a revision it has the hash of its first part, as in earlier builds.
+struct Said<T>(T, Option<Epoch>);
+
+impl<T: Hash> Hash for Said<T> {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        self.0.hash(state);
+        self.1.iter().for_each(|revision| revision.hash(state));
+    }
 }
 
 impl Post {
@@ -60,6 +71,11 @@ impl Post {
 
     pub(super) fn has_ended(&self) -> bool {
         self.state.phase.is_terminal()
+    }
+
+    /// Whether it is live, and came through an earlier build that dropped its actions.
+    fn lacks_actions(&self) -> bool {
+        !self.has_ended() && self.content().is_some_and(|(task, _)| task.lacks_actions())
     }
 
     /// Whether it is of a team that is to begin together.
@@ -100,7 +116,8 @@ impl Post {
     fn said(&self) -> impl Hash + use<> {
         let submitted = self.content.as_ref().map(|(_, submitted)| *submitted);
         let flags = (self.ready, self.lapsed, self.begun);
-        (submitted, self.state.clone(), self.order, flags, self.revision())
+        let said = (submitted, self.state.clone(), self.order, flags);
+        Said(said, self.revision())
     }
 
     fn join(&mut self, other: &Posting) -> bool {
@@ -150,6 +167,9 @@ pub(super) struct Board {
     owned: SortedSet<TaskId>,
     /// Those that their owners do not claim: under which epoch, and since when.
     unclaimed: SortedMap<TaskId, (Epoch, Time)>,
+    /// Those that may still lack their actions, and when a robot may be asked for them again.
+    incomplete: SortedSet<TaskId>,
+    next_question: Repeat,
 }
 
 impl Board {
@@ -192,6 +212,9 @@ impl Board {
         });
         let new = post.join(posting);
         let after = ended(post);
+        if new && post.lacks_actions() {
+            self.incomplete.insert(task);
+        }
         match post.owner() {
             Some(_) => self.owned.insert(task),
             None => self.owned.remove(&task),
@@ -239,6 +262,7 @@ impl Board {
 
     fn forget(&mut self, task: TaskId) -> Option<Post> {
         self.sums.set::<()>(task, None);
+        self.incomplete.remove(&task);
         self.owned.remove(&task);
         let post = self.posts.remove(&task)?;
         if post.has_ended() {
@@ -280,6 +304,21 @@ impl Board {
             post.is_some_and(|post| post.content.is_none() && !post.state.phase.is_terminal())
         };
         tasks.filter(lacks).collect()
+    }
+
+    /// The tasks whose actions this node should ask a neighbour for now. Sums do not show that they are missing.
+    pub(super) fn actions_to_ask_for(&mut self, is_witness: bool, now: Time, config: &Config) -> Vec<TaskId> {
+        let posts = &self.posts;
+        self.incomplete
+            .retain(|task| posts.get(task).is_some_and(Post::lacks_actions));
+        if self.incomplete.is_empty() || !(is_witness || self.next_question.is_due(now, config.retry)) {
+            return Vec::new();
+        }
+        self.incomplete
+            .iter()
+            .copied()
+            .take(config.limits.batch)
+            .collect()
     }
 
     /// Tasks that their owners have not claimed for this long are open, until they do or there is news of them. Of which
@@ -325,6 +364,7 @@ impl Board {
     pub(super) fn tidy(&mut self, now: Time, keep: Duration) {
         while let Some((_, task)) = self.ended.front().filter(|(at, _)| *at + keep <= now) {
             self.posts.remove(task);
+            self.incomplete.remove(task);
             self.ended.pop_front();
         }
     }

@@ -47,7 +47,6 @@ use crate::context::Context;
 use crate::epoch::Epoch;
 use crate::ids::{NodeId, RobotId, TaskId};
 use crate::ledger::{Order, TaskRecord};
-use crate::message;
 use crate::message::{Message, Posting, Scope};
 use crate::regime::Strategy;
 use crate::schedule::Schedule;
@@ -331,10 +330,11 @@ impl Distributed {
         }
         let is_listed = self.shortlist.is_some();
         match message {
-            Message::Shortlist(message::Shortlist::Confirmed { digest, rivals }) => {
-                self.take_rivals(from, digest, rivals, cx)
-            }
-            Message::Shortlist(message::Shortlist::Tasks(tasks)) => self.take_shortlist(from, &tasks, cx),
+            Message::Sign(sign) if sign.is_of_shortlist() => self.take_rivals(from, sign, cx),
+            Message::Tasks {
+                tasks,
+                scope: Some(Scope::SHORTLIST),
+            } => self.take_shortlist(from, &tasks, cx),
             Message::Sign(sign) if is_listed => self.answer_sign(from, &sign, cx),
             Message::Tasks { tasks, .. } if is_listed && !cx.config.is_witness(self.me) => {
                 self.take_contents(tasks, cx)
@@ -346,7 +346,7 @@ impl Distributed {
             Message::Tasks { tasks, scope } => self.tasks(from, &tasks, scope, cx),
             Message::Compare(compare) => self.compare(from, compare, cx),
             Message::Cells(said) => self.receive_cells(from, said, cx),
-            Message::Advice { tasks } => self.take_advice(from, tasks, cx),
+            Message::Advice { tasks, .. } => self.take_advice(from, tasks, cx),
             _ => {}
         }
     }

@@ -10,7 +10,7 @@ use super::{Board, Distributed, Heard, Neighbours};
 use crate::context::Context;
 use crate::ids::{NodeId, RobotId, TaskId};
 use crate::ledger::fingerprint;
-use crate::message::{self, Compare, Message, Posting, Scope, Sign};
+use crate::message::{Compare, Message, Posting, Scope, Sign};
 use crate::sorted::{SortedMap, SortedSet};
 use crate::time::{Repeat, Time};
 use crate::transport::Class;
@@ -111,23 +111,18 @@ impl Distributed {
     }
 
     /// Takes the digest of the shortlist, and the rivals.
-    pub(super) fn take_rivals(
-        &mut self,
-        from: NodeId,
-        digest: u64,
-        mut rivals: Vec<NodeId>,
-        cx: &mut Context<'_>,
-    ) {
+    pub(super) fn take_rivals(&mut self, from: NodeId, sign: Sign, cx: &mut Context<'_>) {
         if self.shortlist.is_none() {
             self.take_shortlist(from, &[], cx);
         }
         let Some(list) = self.listen_to(from, cx) else {
             return;
         };
+        let mut rivals = sign.near.unwrap_or_default();
         rivals.truncate(cx.config.limits.robots);
         let mut new = rivals.clone();
         new.retain(|rival| !list.rivals.contains(rival));
-        (list.expected, list.rivals) = (digest, rivals);
+        (list.expected, list.rivals) = (sign.digests.1, rivals);
         if list.expected != list.digest {
             // The list itself may be just behind its digest.
             list.ask_by(cx.now.time + cx.config.retry);
@@ -187,7 +182,8 @@ impl Distributed {
         if list.next_question.is_some_and(|next| next.has_come(now)) {
             let (from, is_lost) = (list.from, list.expected != list.digest);
             if is_lost {
-                cx.out.send(from, Class::Control, message::Shortlist::Ask);
+                cx.out
+                    .send(from, Class::Control, Message::Compare(Compare::shortlist()));
             }
             let waits = ask_for_content(&self.board, from, &list.tasks, cx) || is_lost;
             list.next_question = waits.then(|| Repeat::at(now + cx.config.retry));
@@ -196,7 +192,7 @@ impl Distributed {
             .think_by(list.next_question.map_or(Time::NEVER, Repeat::next));
     }
 
-    /// Answers a neighbour without a shortlist, which hears no leader. The answer tells it that
+    /// Answers a neighbour without a shortlist: it hears no leader, or runs an earlier build. The answer tells it that
     /// this node is there. The digest of a witness also makes it ask for the tasks that it lacks.
     pub(super) fn answer_sign(&mut self, to: NodeId, theirs: &Sign, cx: &mut Context<'_>) {
         // An answer names only its sender. It is not answered, or two nodes with shortlists could go on for ever.

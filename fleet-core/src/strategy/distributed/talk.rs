@@ -73,6 +73,12 @@ impl Distributed {
         if (differs.0 || differs.1) && self.next_question.is_due(now, cx.config.retry) {
             self.ask(from, differs, cx);
         }
+        let incomplete = self
+            .board
+            .actions_to_ask_for(cx.config.is_witness(from), now, cx.config);
+        if !incomplete.is_empty() {
+            send_compare(from, Compare::Content(incomplete), cx);
+        }
     }
 
     /// Shows a neighbour what is known here, for it to tell what it knows besides.

@@ -1,7 +1,7 @@
 //! `fleetctl rounds`: checks the rounds of a settings file, and shows when they are due.
 
 use fleet_core::UtcTime;
-use fleet_core::drive::recurring::Timetable;
+use fleet_core::recurring::Timetable;
 use fleet_files::moment::Calendar;
 use serde::Serialize;
 

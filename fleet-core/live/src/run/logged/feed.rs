@@ -157,7 +157,7 @@ impl<'a> Feed<'a> {
     fn messages(&mut self, now: f64, kinds: &BTreeMap<String, FrameCounts>) {
         // A line counts the interval that ends at its time.
         let interval = (now / INTERVAL - 0.5) as usize;
-        self.log.intervals.resize(interval + 1, ([0; KINDS.len()], 0));
+        self.log.intervals.resize(interval + 1, Default::default());
         for (kind, name) in KINDS.iter().enumerate() {
             let Some(traffic) = kinds.get(*name) else { continue };
             let (sum, frames) = (&mut self.log.kinds[kind], traffic.sent + traffic.received);

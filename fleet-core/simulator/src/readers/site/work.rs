@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::time::Duration;
 
-use fleet_core::drive::recurring::Timetable;
+use fleet_core::recurring::Timetable;
 use fleet_core::{Ability, Place, Task, TaskId, UtcTime};
 use fleet_files::moment::Calendar;
 use fleet_files::recurrence::Timestamp;

@@ -5,13 +5,12 @@ use alloc::format;
 use super::tasks;
 use crate::condition::Condition;
 use crate::ids::{RobotId, TaskId};
-use crate::message::traffic::TrafficMessage;
+use crate::movement;
 use crate::node::orders::effect::{Awaited, Effect, Hitch};
 use crate::node::turn::Turn;
 use crate::node::{ChangeError, Node};
 use crate::orders::{ChargeError, Outcome, Refusal, Stage, TaskOutcome};
 use crate::task::Task;
-use crate::transport::Class;
 
 pub(super) fn follow(effect: &mut Effect, turn: &mut Turn<'_>) -> Result<(), Hitch> {
     for awaited in core::mem::take(&mut effect.awaited) {
@@ -28,10 +27,9 @@ fn has_happened(awaited: &Awaited, outcome: &mut Outcome, turn: &mut Turn<'_>) -
         Awaited::Placed(robot, doubt)
             if turn.node.parts.movement.bodies().last_doubt(robot) == Some(doubt) =>
         {
-            let message = TrafficMessage::ConfirmPose(doubt.0, doubt.1);
-            turn.node.with(turn.now, turn.travel, |_, cx| {
-                cx.out.send(robot.node(), Class::Control, message)
-            });
+            let message = movement::Message::ConfirmPose(doubt.0, doubt.1);
+            turn.node
+                .with(turn.now, turn.travel, |_, cx| message.send(robot.node(), cx));
             return Ok(false);
         }
         // A fall hides a doubt, so the robot may not have got the order then either.

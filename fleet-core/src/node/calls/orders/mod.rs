@@ -109,9 +109,10 @@ impl Node {
         if let Some(progress) = self.parts.orders.known_outcome(order, alone, now) {
             return progress;
         }
+        let can_be_confirmed = !self.has_earlier_witness();
         let halts = || halts_before(order, &self.parts.halts, coordinator);
         let orders = &mut self.parts.orders;
-        let mut pending = orders.open(order, halts, &self.me, self.calendar.at(now));
+        let mut pending = orders.open(order, halts, can_be_confirmed, &self.me, self.calendar.at(now));
         let was_complete = pending.is_complete();
         let acted = effect.map_or_else(
             || try_to_act(order, &mut pending, &mut self.turn(now, travel)),

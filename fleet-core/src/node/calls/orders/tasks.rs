@@ -144,6 +144,7 @@ pub(super) fn not_changed(task: TaskId, error: ChangeError) -> Hitch {
         ChangeError::Invalid(invalid) => invalid.into(),
         ChangeError::Begun(robot) => Refusal::Begun(robot),
         ChangeError::Silent(robot) => Refusal::Silent(robot),
+        ChangeError::EarlierBuild(node) => Refusal::Unsupported(node),
         ChangeError::Team | ChangeError::Ended | ChangeError::Repeated => Refusal::Other(error.to_string()),
     })
 }

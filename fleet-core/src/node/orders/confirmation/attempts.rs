@@ -1,20 +1,51 @@
-//! The confirmations that a witness waits for.
+//! The confirmations that a witness waits for, and their frames.
 
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 
+use serde::{Deserialize, Serialize};
+
+use crate::agreement;
 use crate::context::Context;
-use crate::ids::NodeId;
-use crate::message::confirmation::{ConfirmationId, ConfirmationMessage, Effect};
+use crate::ids::{NodeId, RobotId, TaskId};
+use crate::ledger::{Commitment, Order};
+use crate::message::{Drain, Halt};
 use crate::node::part::Part;
+use crate::resource::Presence;
 use crate::sorted::{SortedMap, SortedSet};
 use crate::time::{Repeat, Time};
-use crate::transport::Class;
+use crate::transport::{Class, Destination};
 
+/// The kind of the frames.
+pub(crate) const KIND: u8 = 76;
 /// The most confirmations that a node keeps, with those that have ended.
 const KEPT: usize = 256;
 /// The most bytes of a frame that belong to no effect.
 const HEAD: usize = 32;
+
+/// Names one [confirmation](crate::Turn::confirm_orders) at the node that has begun it.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
+pub struct ConfirmationId {
+    boot: u32,
+    number: u64,
+}
+
+/// What an order has left in a witness's memory. New variants come last: their numbers are part of the wire format.
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+pub(crate) enum Effect {
+    Service(Halt, (u64, Option<Drain>)),
+    Task(TaskId, Order),
+    Commitment(Commitment),
+    Presence(RobotId, Presence),
+}
+
+/// New variants come last, because the number of a variant is part of the wire format.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub(crate) enum ConfirmationMessage {
+    /// Asks a witness to store the part with this number.
+    Store(ConfirmationId, u32, Vec<Effect>),
+    Stored(ConfirmationId, u32),
+}
 
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(crate) struct Attempts {
@@ -35,7 +66,7 @@ impl Attempts {
     pub(crate) fn begin(&mut self, effects: Vec<Effect>, boot: u32, cx: &Context<'_>) -> ConfirmationId {
         self.count += 1;
         let (number, now) = (self.count, cx.now.time);
-        let bytes = |effect: &Effect| crate::bytes::encode(effect).len() + HEAD;
+        let bytes = |effect: &Effect| agreement::encode(effect).len() + HEAD;
         let parts = cx.config.limits.batches(effects, bytes).into_iter();
         let attempt = Attempt {
             parts: parts.map(|part| (part, SortedSet::new())).collect(),
@@ -83,7 +114,7 @@ impl Attempts {
                 for ((effects, stored_by), part) in attempt.parts.iter().zip(0..) {
                     let message = ConfirmationMessage::Store(id, part, effects.clone());
                     let lacking = quorum.all().iter().filter(|witness| !stored_by.contains(witness));
-                    lacking.for_each(|witness| send(*witness, message.clone(), cx));
+                    lacking.for_each(|witness| send(*witness, &message, cx));
                 }
             }
         }
@@ -93,8 +124,9 @@ impl Attempts {
     }
 }
 
-pub(super) fn send(to: NodeId, message: ConfirmationMessage, cx: &mut Context<'_>) {
-    cx.out.send(to, Class::Control, message);
+pub(super) fn send(to: NodeId, message: &ConfirmationMessage, cx: &mut Context<'_>) {
+    cx.out
+        .send_extension(Destination::Node(to), Class::Control, KIND, message);
 }
 
 impl Part for Attempts {

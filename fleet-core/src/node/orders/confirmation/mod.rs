@@ -11,17 +11,17 @@ use alloc::vec::Vec;
 
 use serde::{Deserialize, Serialize};
 
+use self::attempts::{ConfirmationMessage, Effect};
 use crate::context::Context;
 use crate::coordinator::Coordinator;
 use crate::ids::{NodeId, RobotId, TaskId};
 use crate::ledger::commitment::CommitmentMessage;
 use crate::message::Between;
-use crate::message::confirmation::{ConfirmationMessage, Effect};
 use crate::node::resources::Resources;
 use crate::resource::PresenceMessage;
 
-pub use crate::message::confirmation::ConfirmationId;
-pub(crate) use attempts::Attempts;
+pub use attempts::ConfirmationId;
+pub(crate) use attempts::{Attempts, KIND};
 
 /// What people have given an order about.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
@@ -59,7 +59,7 @@ impl Attempts {
                         .is_some_and(|own| store_effect(from, effect, own, resources, cx));
                 }
                 if has_all {
-                    attempts::send(from, ConfirmationMessage::Stored(id, part), cx);
+                    attempts::send(from, &ConfirmationMessage::Stored(id, part), cx);
                 }
             }
         }

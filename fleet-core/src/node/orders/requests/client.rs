@@ -4,22 +4,23 @@ use alloc::string::ToString;
 use alloc::vec::Vec;
 use core::time::Duration;
 
-use crate::bytes::encode;
+use super::answers::{RobotStatus, TaskEnd, TaskStatus};
+use super::message::{KIND, RequestMessage};
+use crate::agreement::encode;
 use crate::config::Config;
 use crate::coordinator::Coordinator;
+use crate::features::Features;
 use crate::halt::{Halt, HaltId};
 use crate::ids::{NodeId, RobotId, TaskId, scramble};
-use crate::message::requests::RequestMessage;
 use crate::node::admission::process::Process;
 use crate::node::halts::Halts;
 use crate::node::part::Part;
-use crate::orders::answers::{RobotStatus, TaskEnd, TaskStatus};
 use crate::orders::{Command, Mode, Order, Outcome, Progress, Refusal, Stage, TaskOutcome};
 use crate::output::{Event, Outbox};
 use crate::sorted::{SortedMap, SortedSet};
 use crate::task::Task;
 use crate::time::{Repeat, Time};
-use crate::transport::Class;
+use crate::transport::{Class, Destination};
 
 /// A request that nobody has made for this long has no caller that waits.
 const ABANDONED: Duration = Duration::from_secs(5);
@@ -266,6 +267,9 @@ pub(crate) struct ClientHandler<'a> {
 impl ClientHandler<'_> {
     /// Sends `order` to the witnesses if that is due, and returns what they have answered so far.
     pub(crate) fn ask_for_order(&mut self, now: Time, order: &Order) -> Progress {
+        if let Err(refusal) = self.check_witnesses(order.mode() == Mode::Leader) {
+            return refused(refusal);
+        }
         if order.is_of_application() {
             return refused(Refusal::Other(
                 "only a node with a vote can carry this order out".to_string(),
@@ -386,6 +390,7 @@ impl ClientHandler<'_> {
     }
 
     pub(crate) fn ask_for_end(&mut self, now: Time, task: TaskId) -> Result<Option<TaskEnd>, Refusal> {
+        self.check_witnesses(false)?;
         let (client, config) = (&mut *self.client, self.config);
         client.sweep(now);
         if client.ends.len() >= MOST && !client.ends.contains_key(&task) {
@@ -416,7 +421,7 @@ impl ClientHandler<'_> {
     }
 
     pub(crate) fn ask_for_status(&mut self, now: Time, task: TaskId) -> Result<Option<TaskStatus>, Refusal> {
-        let (retry, leader) = (self.live_config.retry, self.leader);
+        let (retry, leader) = (self.live_config.retry, self.leader_that_explains()?);
         let client = &mut *self.client;
         client.sweep(now);
         if client.statuses.len() >= MOST && !client.statuses.contains_key(&task) {
@@ -438,7 +443,7 @@ impl ClientHandler<'_> {
     }
 
     pub(crate) fn ask_for_halts(&mut self, now: Time) -> Result<Option<Vec<Halt>>, Refusal> {
-        let (retry, leader) = (self.live_config.retry, self.leader);
+        let (retry, leader) = (self.live_config.retry, self.leader_that_explains()?);
         self.client.sweep(now);
         let request = self.client.halts.get_or_insert(Request::new(now));
         request.asked = now;
@@ -455,7 +460,18 @@ impl ClientHandler<'_> {
         Ok(None)
     }
 
+    /// Returns the leader, unless it runs a build that answers no questions about tasks and halts.
+    fn leader_that_explains(&self) -> Result<Option<NodeId>, Refusal> {
+        match self.leader {
+            Some(leader) if self.me.knows_lack(leader, Features::PROGRESS) => {
+                Err(Refusal::Unsupported(leader))
+            }
+            leader => Ok(leader),
+        }
+    }
+
     pub(crate) fn ask_for_list(&mut self, now: Time) -> Result<Option<Vec<RobotStatus>>, Refusal> {
+        self.check_witnesses(true)?;
         let (retry, leader) = (self.live_config.retry, self.leader);
         let client = &mut *self.client;
         client.sweep(now);
@@ -483,6 +499,19 @@ impl ClientHandler<'_> {
         self.ask_witnesses(Class::Control, &RequestMessage::Marker(marker));
     }
 
+    /// Refuses at once what no witness would answer.
+    fn check_witnesses(&self, needs_leader: bool) -> Result<(), Refusal> {
+        let witnesses = &self.config.witnesses;
+        let is_earlier = |witness: &NodeId| self.me.knows_lack(*witness, Features::REQUESTS);
+        if let Some(leader) = self.leader.filter(|leader| needs_leader && is_earlier(leader)) {
+            return Err(Refusal::Unsupported(leader));
+        }
+        match witnesses.iter().all(is_earlier) {
+            true => Err(Refusal::Unsupported(witnesses[0])),
+            false => Ok(()),
+        }
+    }
+
     fn ask_witnesses(&mut self, class: Class, message: &RequestMessage) {
         for witness in self.config.quorum().all() {
             self.ask(*witness, class, message);
@@ -490,12 +519,14 @@ impl ClientHandler<'_> {
     }
 
     fn ask(&mut self, witness: NodeId, class: Class, message: &RequestMessage) {
-        if !self.me.is_admitted() {
+        if !self.me.is_admitted() || self.me.knows_lack(witness, Features::REQUESTS) {
             return;
         }
         match witness == self.me.id {
             true => self.client.own.push(message.clone()),
-            false => self.out.send(witness, class, message.clone()),
+            false => self
+                .out
+                .send_extension(Destination::Node(witness), class, KIND, message),
         }
     }
 }

@@ -5,8 +5,12 @@
 //! up. A halt, a submission or a cancellation that a witness has taken is different, since the caller may have been told so.
 //! The node repeats such an order by itself, until a majority has it.
 
+mod answers;
 mod client;
+mod message;
 mod witness;
 
+pub use answers::{RobotStatus, TaskEnd, TaskStatus};
 pub(crate) use client::{Client, ClientHandler, HEAD};
+pub(crate) use message::{KIND, RequestMessage};
 pub(crate) use witness::Awaited;

@@ -2,14 +2,14 @@
 
 use alloc::vec::Vec;
 
+use super::answers::TaskEnd;
 use super::client::RENEWAL;
+use super::message::RequestMessage;
 use crate::config::Config;
 use crate::coordinator::Coordinator;
 use crate::ids::{NodeId, TaskId};
-use crate::message::requests::RequestMessage;
 use crate::node::part::Part;
 use crate::orders::Refusal;
-use crate::orders::answers::TaskEnd;
 use crate::sorted::SortedMap;
 use crate::time::{Repeat, Time};
 

@@ -11,7 +11,6 @@ use crate::ledger::{TaskRecord, TaskState, Witness};
 use crate::sorted::{SortedMap, SortedSet};
 use crate::task::{Assurance, Task, TaskChange};
 use crate::time::{Repeat, Time};
-use crate::transport::Class;
 
 /// The changed task, or why there is none.
 pub(super) type Outcome = Result<Arc<Task>, ChangeError>;
@@ -63,7 +62,7 @@ impl Attempt {
     }
 
     /// Whether it has asked the witnesses.
-    fn is_started(&self) -> bool {
+    pub(super) fn is_started(&self) -> bool {
         self.epoch > Epoch::ZERO
     }
 
@@ -78,6 +77,14 @@ impl Attempt {
         } else {
             why
         })
+    }
+
+    /// Does not start yet, because `node` has not said that it knows changes.
+    pub(super) fn wait_for(&mut self, node: NodeId, cx: &Context<'_>) -> Option<Outcome> {
+        self.repeat = Repeat::at(cx.now.time + cx.config.retry);
+        // By then, a node that has just failed counts as silent, and nobody waits for it.
+        let patience = cx.config.suspicion.max(cx.config.heartbeat * 3) + cx.config.retry * 2;
+        (self.began + patience <= cx.now.time).then_some(Err(ChangeError::EarlierBuild(node)))
     }
 
     /// Starts, gives up, or repeats what is not answered.
@@ -101,8 +108,7 @@ impl Attempt {
             self.yes.clear();
         }
         for (robot, (epoch, _)) in &self.asked {
-            cx.out
-                .send(*robot, Class::Control, ChangeMessage::Return(task, *epoch));
+            cx.out.send_change(*robot, &ChangeMessage::Return(task, *epoch));
         }
         self.ask_witnesses(cx);
         self.repeat = Repeat::at(now + config.retry);
@@ -130,7 +136,7 @@ impl Attempt {
         // In the first phase also those that have promised: they keep robots from the task while they are asked.
         let is_asked = |witness: &&NodeId| !(self.is_storing && self.yes.contains(witness));
         for witness in cx.config.quorum().all().iter().filter(is_asked) {
-            cx.out.send(*witness, Class::Control, message.clone());
+            cx.out.send_change(*witness, &message);
         }
     }
 
@@ -188,7 +194,7 @@ impl Attempt {
         if has_room && asked.max(self.returned.get(&robot)) < Some(&epoch) {
             self.asked.insert(robot, (epoch, cx.now.time));
             cx.out
-                .send(robot, Class::Control, ChangeMessage::Return(self.task(), epoch));
+                .send_change(robot, &ChangeMessage::Return(self.task(), epoch));
         }
     }
 

@@ -8,13 +8,14 @@ use super::attempt::{Attempt, Outcome};
 use super::error::ChangeError;
 use crate::context::Context;
 use crate::coordinator::Coordinator;
-use crate::ids::TaskId;
+use crate::ids::{NodeId, TaskId};
 use crate::invalid::{Invalid, Problem};
-use crate::ledger::change::Vote;
+use crate::ledger::change::{ChangeMessage, Vote};
+use crate::membership::Member;
 use crate::node::part::Part;
 use crate::sorted::SortedMap;
 use crate::task::TaskChange;
-use crate::time::Time;
+use crate::time::{Repeat, Time};
 
 /// The most changes under way, and the most outcomes that are kept.
 const MOST: usize = 256;
@@ -49,6 +50,9 @@ pub(crate) struct Changes {
     attempts: SortedMap<TaskId, (ChangeId, Attempt)>,
     ended: VecDeque<Ended>,
     taken: u64,
+    /// The nodes that can read changed tasks, each with the restart count that it had then.
+    able: SortedMap<NodeId, u32>,
+    probe: Repeat,
 }
 
 impl Changes {
@@ -121,22 +125,57 @@ impl Changes {
         self.attempts.remove(&task);
     }
 
+    pub(super) fn note_able(&mut self, node: NodeId, coordinator: &Coordinator, cx: &mut Context<'_>) {
+        if cx.config.is_witness(node) || coordinator.member(node.robot()).is_some() {
+            self.able.insert(node, boot_of(node, coordinator));
+        }
+        let waiting = self.select(|attempt| !attempt.is_started());
+        if !waiting.is_empty() && self.doubtful(coordinator, cx).is_empty() {
+            for task in waiting {
+                self.advance(task, Some(coordinator), |attempt| {
+                    attempt.tick(coordinator.witness(), cx)
+                });
+            }
+        }
+    }
+
     /// Does what is due. Without a coordinator that takes part in the fleet, all changes end.
     pub(crate) fn step(&mut self, coordinator: Option<&Coordinator>, cx: &mut Context<'_>) {
         let now = cx.now.time;
-        let due = self
-            .attempts
-            .iter()
-            .filter(|(_, (_, attempt))| attempt.due() <= now);
-        for task in Vec::from_iter(due.map(|(task, _)| *task)) {
+        for task in self.select(|attempt| attempt.due() <= now) {
             let Some(coordinator) = coordinator else {
                 self.advance(task, None, |attempt| Some(attempt.failure(ChangeError::NotReady)));
                 continue;
             };
-            self.advance(task, Some(coordinator), |attempt| {
-                attempt.tick(coordinator.witness(), cx)
+            let doubtful = self.doubtful(coordinator, cx);
+            if !doubtful.is_empty() && self.probe.is_due(now, cx.config.retry) {
+                doubtful
+                    .iter()
+                    .for_each(|node| cx.out.send_change(*node, &ChangeMessage::Probe));
+            }
+            self.advance(task, Some(coordinator), |attempt| match doubtful.first() {
+                Some(node) if !attempt.is_started() => attempt.wait_for(*node, cx),
+                _ => attempt.tick(coordinator.witness(), cx),
             });
         }
+    }
+
+    fn select(&self, test: impl Fn(&Attempt) -> bool) -> Vec<TaskId> {
+        let chosen = self.attempts.iter().filter(|(_, (_, attempt))| test(attempt));
+        chosen.map(|(task, _)| *task).collect()
+    }
+
+    /// The nodes that are heard, and may run an earlier build. Such a node drops each frame with a changed task.
+    fn doubtful(&self, coordinator: &Coordinator, cx: &Context<'_>) -> Vec<NodeId> {
+        let (witness, now) = (coordinator.witness(), cx.now.time);
+        let (mut nodes, silent) = (witness.others(), witness.silent(now));
+        nodes.retain(|node| !silent.contains(node));
+        let robots = coordinator
+            .members()
+            .filter(|member| member.is_responsive(now, cx.config));
+        nodes.extend(robots.map(|member| member.robot().id().node()));
+        nodes.retain(|node| self.able.get(node) != Some(&boot_of(*node, coordinator)));
+        nodes
     }
 }
 
@@ -144,6 +183,11 @@ impl Changes {
 fn is_repeated(task: TaskId, change: &TaskChange, coordinator: &Coordinator) -> bool {
     let record = coordinator.record(task);
     record.is_some_and(|record| record.task.revision().is_some() && change.is_met_by(&record.task))
+}
+
+fn boot_of(node: NodeId, coordinator: &Coordinator) -> u32 {
+    let of_robot = coordinator.member(node.robot()).map_or(0, Member::boot);
+    of_robot.max(coordinator.witness().boot_of(node))
 }
 
 impl Part for Changes {

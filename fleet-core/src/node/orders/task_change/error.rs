@@ -1,6 +1,6 @@
 //! Why a task was not changed.
 
-use crate::ids::RobotId;
+use crate::ids::{NodeId, RobotId};
 use crate::invalid::Invalid;
 
 /// Why a [change of a task](crate::Turn::change_task) was not confirmed. The change has no effect, unless the error is
@@ -33,6 +33,9 @@ pub enum ChangeError {
     /// This robot was granted the task, and does not answer. It may have begun.
     #[error("robot {0} has had it and does not answer, so it may have begun")]
     Silent(RobotId),
+    /// This node is heard, but does not say that it can read changed tasks.
+    #[error("node {0} does not confirm that it knows changes: upgrade it, or mend its link")]
+    EarlierBuild(NodeId),
     /// Another change of the task is under way at this witness, or too many changes are.
     #[error("other changes are under way: ask again")]
     Busy,

@@ -26,6 +26,7 @@ impl Changes {
     ) -> Option<ChangeMessage> {
         let is_witness = cx.config.is_witness(from);
         match message {
+            ChangeMessage::Probe if is_witness => return Some(ChangeMessage::Able),
             ChangeMessage::Prepare {
                 edition,
                 task,
@@ -50,6 +51,7 @@ impl Changes {
                     false => ChangeMessage::Begun(task),
                 });
             }
+            ChangeMessage::Able => self.note_able(from, coordinator.as_deref()?, cx),
             ChangeMessage::Vote(task, epoch, vote) if is_witness => {
                 self.advance(task, coordinator.as_deref(), |attempt| {
                     attempt.receive_vote(from, epoch, vote, cx)

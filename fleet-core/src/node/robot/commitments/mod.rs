@@ -43,6 +43,8 @@ pub(super) struct Commitments {
     /// The number of the latest change, and the witnesses that have stored it.
     ask: u32,
     stored_by: SortedSet<NodeId>,
+    /// The witnesses of earlier builds, which keep no commitments.
+    earlier: SortedSet<NodeId>,
     next_send: Repeat,
 }
 
@@ -79,9 +81,8 @@ impl Commitments {
     }
 
     pub(super) fn memory(&self) -> impl Iterator<Item = Entry> + '_ {
-        self.own
-            .iter()
-            .map(|own| Entry::Commitment(own.commitment.clone().into()))
+        let shared = self.own.iter().filter(|own| own.is_shared);
+        shared.map(|own| Entry::Commitment(own.commitment.clone().into()))
     }
 
     pub(super) fn iter(&self) -> impl Iterator<Item = &Commitment> {
@@ -152,7 +153,7 @@ impl Commitments {
     }
 
     fn is_stored(&self, quorum: &Quorum) -> bool {
-        quorum.is_majority(|node| self.stored_by.contains(&node))
+        quorum.is_majority(|node| self.stored_by.contains(&node) || self.earlier.contains(&node))
     }
 
     pub(in crate::node::robot) fn ask_anew(&mut self) {
@@ -165,9 +166,11 @@ impl Commitments {
 
     fn save(&mut self, index: usize, cx: &mut Context<'_>) {
         let own = &mut self.own[index];
-        own.is_noted = false;
-        cx.out.store(Entry::Commitment(own.commitment.clone().into()));
-        self.ask_anew();
+        own.is_noted = !own.is_shared && own.is_over();
+        if own.is_shared {
+            cx.out.store(Entry::Commitment(own.commitment.clone().into()));
+            self.ask_anew();
+        }
     }
 
     fn change(
@@ -192,7 +195,7 @@ impl Commitments {
         self.save(index, cx);
     }
 
-    fn add(&mut self, task: Option<TaskId>, here: Place, cx: &Context<'_>) -> usize {
+    fn add(&mut self, task: Option<TaskId>, is_shared: bool, here: Place, cx: &Context<'_>) -> usize {
         let commitment = Commitment {
             key: (task, self.robot, cx.now.utc),
             report: WorkReport {
@@ -212,6 +215,7 @@ impl Commitments {
         // Within one reading of the calendar, a commitment can end and the next one begin.
         self.own.retain(|own| own.commitment.key != commitment.key);
         self.own.push(Own {
+            is_shared,
             is_confirmed: true,
             stage: Stage::NotBegun,
             is_untouched: true,
@@ -255,7 +259,8 @@ impl Commitments {
             Some(index) => index,
             None if !is_needed && (stops_by_itself || !is_exclusive) => return true,
             None => {
-                let index = self.add(Some(task.id()), here, cx);
+                let is_shared = !quorum.is_majority(|node| self.earlier.contains(&node));
+                let index = self.add(Some(task.id()), is_shared, here, cx);
                 let commitment = &mut self.own[index].commitment;
                 (commitment.first_stop, commitment.report.stops_done) = (stops_done, stops_done);
                 if Commitment::is_unloading(task) {
@@ -342,6 +347,7 @@ impl Commitments {
         let (epoch, load) = (report.epoch, report.load + report.work.unwrap_or_default());
         let is_last = report.stops_done as usize + 1 >= content.stops().len();
         (own.stage, own.is_held) = (Stage::NotBegun, own.is_held && !is_last);
+        let is_shared = own.is_shared;
         self.change(index, here, cx, |report| {
             (report.stops_done, report.load, report.work) = (report.stops_done + 1, load, None);
             if is_last {
@@ -349,17 +355,17 @@ impl Commitments {
             }
         });
         if is_last {
-            self.keep_aboard(load, here, cx);
+            self.keep_aboard(load, is_shared, here, cx);
         }
         is_last.then_some((content, epoch))
     }
 
     /// A task that is over has changed the robot's load for good.
-    fn keep_aboard(&mut self, load: Load, here: Place, cx: &mut Context<'_>) {
+    fn keep_aboard(&mut self, load: Load, is_shared: bool, here: Place, cx: &mut Context<'_>) {
         if load != Load::ZERO {
             let is_it = |own: &Own| own.commitment.task().is_none() && !own.is_over();
             let index = self.own.iter().position(is_it);
-            let index = index.unwrap_or_else(|| self.add(None, here, cx));
+            let index = index.unwrap_or_else(|| self.add(None, is_shared, here, cx));
             self.change(index, here, cx, |report| report.load = report.load + load);
         }
     }
@@ -377,6 +383,10 @@ impl Commitments {
         // The answers of the witnesses make the robot claim the task again.
         self.next_send.bring_forward(cx.now.time + cx.config.retry);
         let own = &mut self.own[index];
+        if !own.is_shared {
+            self.own.remove(index);
+            return;
+        }
         (own.is_held, own.barrier) = (false, own.barrier.max(barrier.unwrap_or_default()));
         let has_failed = matches!(why, News::Failed(_));
         own.has_given_up |= has_failed;
@@ -528,10 +538,11 @@ impl Commitments {
     /// No majority grants `task`, for this reason.
     pub(super) fn refused(&mut self, task: TaskId, refusal: Refusal, cx: &mut Context<'_>) {
         let Some(index) = self.held(task) else { return };
+        let keeps_commitments = cx.config.witnesses.iter().any(|one| !self.earlier.contains(one));
         let own = &mut self.own[index];
         match refusal {
             // One of several witnesses says so, and may be overruled. They release the commitment once the end is settled.
-            Refusal::Ended if !cx.config.has_one_witness() => own.has_given_up = true,
+            Refusal::Ended if keeps_commitments && !cx.config.has_one_witness() => own.has_given_up = true,
             Refusal::Ended | Refusal::Unknown => {
                 own.commitment.is_released = true;
                 self.save(index, cx);
@@ -576,7 +587,7 @@ impl Commitments {
                 // The task has put down what earlier tasks had left on the robot.
                 let load = own.commitment.report.load;
                 self.change(index, here, cx, |report| report.load = Load::ZERO);
-                self.keep_aboard(load, here, cx);
+                self.keep_aboard(load, true, here, cx);
             }
         }
         self.trim(|own| own.is_noted);

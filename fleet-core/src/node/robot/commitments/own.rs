@@ -17,6 +17,8 @@ pub(super) struct Own {
     pub(super) task: Option<Arc<Task>>,
     /// Whether the robot claims the task for this commitment.
     pub(super) is_held: bool,
+    /// `false` in a fleet whose witnesses keep no commitments: nobody could clear it there.
+    pub(super) is_shared: bool,
     /// Whether the witnesses are known to have nothing newer.
     pub(super) is_confirmed: bool,
     /// Whether it is over, and a majority knows.
@@ -52,6 +54,7 @@ impl Own {
             commitment,
             task: None,
             is_held: false,
+            is_shared: true,
             is_confirmed: false,
             is_noted: false,
             stage: Stage::Unknown,

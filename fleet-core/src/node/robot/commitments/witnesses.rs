@@ -5,17 +5,19 @@ use alloc::vec::Vec;
 
 use super::{Commitments, Own};
 use crate::context::Context;
+use crate::epoch::Epoch;
 use crate::ids::{NodeId, TaskId};
 use crate::ledger::Commitment;
-use crate::ledger::commitment::CommitmentMessage;
+use crate::ledger::commitment::{CommitmentMessage, KIND};
+use crate::message::Heard;
 use crate::node::robot::news::FinalNews;
-use crate::node::robot::tasks::Tasks;
+use crate::node::robot::tasks::{Held, Tasks};
 use crate::output::Event;
 use crate::quorum::Quorum;
 use crate::record::TaskRecord;
 use crate::task::{Assurance, Task};
 use crate::time::{Repeat, Time};
-use crate::transport::Class;
+use crate::transport::{Class, Destination};
 
 impl Commitments {
     /// Sends what no majority has stored. While a commitment waits, the robot also asks what has become of it.
@@ -23,7 +25,7 @@ impl Commitments {
         if !self.next_send.has_come(cx.now.time) {
             return;
         }
-        let told = || self.own.iter().filter(|own| !own.is_noted);
+        let told = || self.own.iter().filter(|own| own.is_shared && !own.is_noted);
         let (is_stored, waits) = (self.is_stored(tasks.quorum()), told().any(Own::waits));
         if told().next().is_none() || (is_stored && !waits) {
             self.next_send = Repeat::at(Time::NEVER);
@@ -46,7 +48,36 @@ impl Commitments {
             false => cx.config.heartbeat,
         };
         self.next_send = Repeat::at(cx.now.time + pause);
-        cx.out.send_each(tasks.quorum().all(), Class::Control, message);
+        for witness in tasks.quorum().all() {
+            cx.out
+                .send_extension(Destination::Node(*witness), Class::Control, KIND, &message);
+        }
+    }
+
+    /// Learns from the answer to a heartbeat whether the witness keeps commitments. One that does names each claimed
+    /// task that needs a commitment among the news that it has noted, with an epoch that no owner has.
+    pub(in crate::node::robot) fn see_build(
+        &mut self,
+        from: NodeId,
+        heard: &Heard,
+        tasks: &Tasks,
+        cx: &mut Context<'_>,
+    ) {
+        let is_granted = |held: &&Held| {
+            let lease = tasks.claimant().get(held.id());
+            Commitment::is_needed_for(held.task())
+                && lease.is_some_and(|lease| lease.since() <= heard.ask)
+                && heard.refused.iter().all(|(task, ..)| *task != held.id())
+        };
+        if tasks.iter().any(|held| is_granted(&held)) {
+            let was_stored = self.is_stored(tasks.quorum());
+            if heard.noted.iter().any(|(_, epoch)| *epoch == Epoch::ZERO) {
+                self.earlier.remove(&from);
+            } else {
+                self.earlier.insert(from);
+            }
+            self.report_if_stored(was_stored, tasks.quorum(), cx);
+        }
     }
 
     fn report_if_stored(&self, was_stored: bool, quorum: &Quorum, cx: &mut Context<'_>) {

@@ -443,6 +443,7 @@ impl Work {
 
     /// Takes what a witness's answer to a heartbeat says of leases, news and teams.
     pub(super) fn take_answer(&mut self, from: NodeId, heard: &Heard, cx: &mut Context<'_>) {
+        self.commitments.see_build(from, heard, &self.tasks, cx);
         for (task, refusal) in self.tasks.count_answer(from, heard, cx.now.time) {
             self.commitments.refused(task, refusal, cx);
             self.not_granted(task, refusal, cx);
@@ -489,16 +490,10 @@ impl Work {
     }
 
     fn send_news(&self, task: TaskId, epoch: Epoch, news: News, cx: &mut Context<'_>) {
-        let results = self.news.results_of(task);
-        let report = Message::Report {
-            task,
-            epoch,
-            news,
-            results,
-        }
-        .within(cx.config.limits.message());
+        let report = Message::Report { task, epoch, news };
+        let (all, results) = (self.tasks.quorum().all(), self.news.results_of(task));
         cx.out
-            .send_each(self.tasks.quorum().all(), Class::Control, report);
+            .send_with_results(all, Class::Control, report, results, cx.config.limits.message());
     }
 
     /// Tells how the ownership of a task ended, and keeps that for the heartbeats.

@@ -2,11 +2,11 @@
 
 use alloc::vec::Vec;
 
+use super::card::{Card, Kinship, Memory};
 use super::{IdentityHandler, Transition};
 use crate::coordinator::Coordinator;
 use crate::identity::{Forming, Identity, Youth};
 use crate::ids::NodeId;
-use crate::message::card::{Card, Kinship, Memory};
 use crate::output::Outside;
 use crate::time::Time;
 use crate::transport::Destination;

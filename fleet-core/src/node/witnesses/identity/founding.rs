@@ -5,6 +5,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::IdentityHandler;
+use super::card::Memory;
 use super::joining::Loss;
 use super::plan::{self, Cards, Obstacle};
 use super::state::Attempt;
@@ -12,7 +13,6 @@ use crate::edition::Edition;
 use crate::halt::HaltId;
 use crate::identity::Identity;
 use crate::ids::NodeId;
-use crate::message::card::Memory;
 use crate::orders::{Command, Order, Outcome, Progress, Refusal, Stage};
 use crate::time::{Repeat, Time};
 

@@ -1,6 +1,8 @@
 //! What a node needs to compare its identity with those of others, and the card that it shows them.
 
 use super::Lineage;
+use super::card::{Card, Majority, Memory};
+use super::message::IdentityMessage;
 use crate::config::Config;
 use crate::context::Calendar;
 use crate::coordinator::Coordinator;
@@ -8,8 +10,6 @@ use crate::edition::Edition;
 use crate::identity::{Forming, Identity, Youth};
 use crate::ids::{NodeId, scramble};
 use crate::ledger::TaskRecord;
-use crate::message::card::{Card, Majority, Memory};
-use crate::message::identity::IdentityMessage;
 use crate::node::admission::process::Process;
 use crate::node::halts::Halts;
 use crate::node::robot::RobotRole;
@@ -20,7 +20,6 @@ use crate::output::Outbox;
 use crate::sorted::SortedSet;
 use crate::store::Store;
 use crate::time::Time;
-use crate::transport::Class;
 use crate::transport::Destination;
 
 /// A change of fleet or of witnesses, which concerns the whole node.
@@ -135,8 +134,7 @@ impl IdentityHandler<'_> {
         if card.memory != Memory::OfWitness {
             card.majority = Majority::Absent;
         }
-        self.out
-            .send_to(to, Class::Control, IdentityMessage::Card(card.into(), asks));
+        IdentityMessage::Card(card.into(), asks).send(to, self.out);
     }
 
     pub(crate) fn ask_for_cards(&mut self, now: Time) {

@@ -1,12 +1,12 @@
 //! A node takes an identity: that of a fleet which it joins, or the next one of its own fleet.
 
+use super::card::{Card, Memory};
 use super::{IdentityHandler, Transition};
 use crate::edition::Edition;
 use crate::halt::Halt;
 use crate::identity::{Forming, Identity};
 use crate::ids::NodeId;
 use crate::ledger::Entry;
-use crate::message::card::{Card, Memory};
 
 const AUTHOR: &str = "recovery";
 

@@ -1,10 +1,10 @@
 //! Nodes compare their identities, and those of another fleet stay out.
 
+use super::card::{Card, Kinship, Majority, Memory};
 use super::{IdentityHandler, Transition};
 use crate::edition::Edition;
 use crate::identity::{Forming, Identity, Tag, Youth};
 use crate::ids::NodeId;
-use crate::message::card::{Card, Kinship, Majority, Memory};
 use crate::node::robot::RobotRole;
 use crate::output::{Event, Outside, Stranger};
 use crate::planted::{self, Bug};

@@ -11,14 +11,17 @@
 //! The new witnesses learn from them, and the [succession](crate::node::witnesses::succession) takes the second step.
 
 mod beginning;
+mod card;
 mod founding;
 mod handler;
 mod joining;
 mod meeting;
+mod message;
 mod plan;
 mod state;
 
 pub(crate) use founding::{Advance, addressees};
 pub(crate) use handler::{IdentityHandler, Transition};
 pub(crate) use joining::Loss;
+pub(crate) use message::{IdentityMessage, KIND, tagged};
 pub(crate) use state::Lineage;

@@ -4,10 +4,10 @@ use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
+use super::card::{Card, Kinship, Majority, Memory};
 use crate::edition::Edition;
 use crate::identity::Identity;
 use crate::ids::NodeId;
-use crate::message::card::{Card, Kinship, Majority, Memory};
 use crate::sorted::SortedMap;
 
 /// Why there is no plan.

@@ -3,13 +3,13 @@
 use alloc::boxed::Box;
 use alloc::vec::Vec;
 
+use super::card::{Card, Majority};
 use crate::config::Config;
 use crate::coordinator::Coordinator;
 use crate::edition::Edition;
 use crate::identity::{Forming, Identity, Tag, Youth};
 use crate::ids::NodeId;
 use crate::ledger::Entry;
-use crate::message::card::{Card, Majority};
 use crate::node::admission::process::Process;
 use crate::node::part::Part;
 use crate::output::{Outbox, Stranger};

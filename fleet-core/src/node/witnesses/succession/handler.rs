@@ -3,19 +3,18 @@
 use alloc::vec::Vec;
 
 use super::Rotation;
-use super::document::from_document;
+use super::message::{State, SuccessionMessage, Wish, from_document};
 use super::rotation::{Majority, SELDOM, View};
 use crate::config::Config;
 use crate::coordinator::Coordinator;
 use crate::edition::Edition;
+use crate::features::Features;
 use crate::ids::NodeId;
-use crate::message::succession::{State, SuccessionMessage, Wish};
 use crate::node::admission::process::Process;
 use crate::node::witnesses::hearing::Hearing;
 use crate::output::{Event, Outbox};
 use crate::store::{Store, WITNESSES};
 use crate::time::{Repeat, Time};
-use crate::transport::Class;
 use crate::transport::Destination;
 
 /// Takes part in the succession. It decides on editions, and leaves it to its caller to go by them.
@@ -53,7 +52,10 @@ impl SuccessionHandler<'_> {
     /// Sends `node` this node's edition if that is newer, and asks for `node`'s if it is older.
     pub(crate) fn compare_editions(&mut self, node: NodeId, edition: u32) {
         let rotation = &*self.rotation;
-        if edition == self.config.edition || rotation.rules.is_none() {
+        if edition == self.config.edition
+            || rotation.rules.is_none()
+            || self.me.knows_lack(node, Features::REQUESTS)
+        {
             return;
         }
         let message = match edition > self.config.edition {
@@ -61,7 +63,7 @@ impl SuccessionHandler<'_> {
             false => rotation.edition.clone().map(SuccessionMessage::Edition),
         };
         if let Some(message) = message {
-            self.out.send_to(Destination::Node(node), Class::Control, message);
+            message.send(Destination::Node(node), self.out);
         }
     }
 
@@ -76,11 +78,7 @@ impl SuccessionHandler<'_> {
 
     /// Tells the robots of a new edition at once, because no lease is renewed until they have it.
     pub(crate) fn announce(&mut self, edition: Edition) {
-        self.out.send_to(
-            Destination::Robots,
-            Class::Control,
-            SuccessionMessage::Edition(edition),
-        );
+        SuccessionMessage::Edition(edition).send(Destination::Robots, self.out);
     }
 
     /// Runs once a heartbeat. Returns the edition that the leader should write next.
@@ -93,11 +91,7 @@ impl SuccessionHandler<'_> {
             || (is_witness && self.rotation.next_ask.has_come(now))
         {
             self.rotation.next_ask = Repeat::at(now + self.config.heartbeat * SELDOM);
-            self.out.send_to(
-                Destination::Near,
-                Class::Control,
-                SuccessionMessage::Ask(self.config.edition),
-            );
+            SuccessionMessage::Ask(self.config.edition).send(Destination::Near, self.out);
         }
         // Where the witnesses are servers, nobody would listen.
         if !self.me.is_admitted() || !self.rotation.is_in_use(is_witness) {
@@ -129,12 +123,8 @@ impl SuccessionHandler<'_> {
             .view(now)
             .filter(|view| rotation.next_state.has_come(now) && view.coordinator.leads(now));
         for robot in view.map(|view| rotation.unstated(&view)).unwrap_or_default() {
-            if !self.config.is_witness(robot) {
-                self.out.send_to(
-                    Destination::Node(robot),
-                    Class::Control,
-                    SuccessionMessage::Ask(self.config.edition),
-                );
+            if !self.config.is_witness(robot) && !self.me.knows_lack(robot, Features::REQUESTS) {
+                SuccessionMessage::Ask(self.config.edition).send(Destination::Node(robot), self.out);
             }
         }
     }
@@ -177,12 +167,8 @@ impl SuccessionHandler<'_> {
         for witness in quorum.all() {
             if *witness == self.me.id {
                 rotation.note_state(self.me.id, state, now, config);
-            } else {
-                self.out.send_to(
-                    Destination::Node(*witness),
-                    Class::Control,
-                    SuccessionMessage::State(state),
-                );
+            } else if !self.me.knows_lack(*witness, Features::REQUESTS) {
+                SuccessionMessage::State(state).send(Destination::Node(*witness), self.out);
             }
         }
     }

@@ -8,13 +8,15 @@
 //!   has missed some is like one that has missed frames.
 //! - A robot that gets a seat learns from the others as a witness without memory does. One that loses its seat forgets.
 
-mod document;
 mod handler;
+mod message;
 mod newcomer;
 mod rotation;
 mod rules;
 
-pub(crate) use document::to_document;
 pub(crate) use handler::{SuccessionHandler, stored_edition};
+#[cfg(any(feature = "planted", feature = "sim"))]
+pub(crate) use message::SuccessionMessage;
+pub(crate) use message::{KIND, to_document};
 pub(crate) use rotation::{Rotation, View};
 pub use rules::Succession;

@@ -4,13 +4,13 @@ use alloc::vec::Vec;
 use core::cmp::Reverse;
 use core::time::Duration;
 
+use super::message::{State, Wish};
 use super::rules::Succession;
 use crate::config::Config;
 use crate::coordinator::Coordinator;
 use crate::edition::Edition;
 use crate::ids::NodeId;
 use crate::ledger::{Entry, Stamp};
-use crate::message::succession::{State, Wish};
 use crate::node::part::Part;
 use crate::sorted::SortedMap;
 use crate::time::{Repeat, Time};
