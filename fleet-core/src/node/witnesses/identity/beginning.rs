@@ -44,7 +44,7 @@ impl IdentityHandler<'_> {
     /// The robots in reach that remember a fleet, and take this node for one of its witnesses.
     pub(super) fn robots_with_past(&self) -> impl Iterator<Item = (NodeId, &Card)> {
         self.lineage.cards().filter(|(node, card)| {
-            let is_robot = card.memory == Memory::OfMember && !self.config.is_witness(*node);
+            let is_robot = card.memory.is_of_member() && !self.config.is_witness(*node);
             is_robot && (card.is_newcomer || card.edition.names(self.me.id))
         })
     }
@@ -161,7 +161,8 @@ impl IdentityHandler<'_> {
 
     /// Whether a robot in reach has settings or an access list that people have stored in its fleet.
     pub(crate) fn robots_have_documents(&self) -> bool {
-        self.robots_with_past().any(|(_, card)| card.has_documents)
+        self.robots_with_past()
+            .any(|(_, card)| card.memory == Memory::OfMemberWithDocuments)
     }
 
     /// Returns a new identity, if all witnesses lack one and it falls to this one to draw it.

@@ -28,8 +28,6 @@ pub(crate) struct Card {
     /// The tasks that it has as a witness and that have not ended, and the halts that it knows.
     pub(super) tasks: u32,
     pub(super) halts: u32,
-    /// Whether it has a document that witnesses share with their robots.
-    pub(super) has_documents: bool,
     /// A hash of the settings that witnesses must share, and whether the node would become a witness.
     pub(super) setup: u32,
     pub(super) offers_seat: bool,
@@ -46,6 +44,14 @@ pub(super) enum Memory {
     Superseded,
     /// It only copies what others remember.
     OfObserver,
+    /// It is a member that also has a document which witnesses share with their robots.
+    OfMemberWithDocuments,
+}
+
+impl Memory {
+    pub(super) const fn is_of_member(self) -> bool {
+        matches!(self, Memory::OfMember | Memory::OfMemberWithDocuments)
+    }
 }
 
 /// Whether the fleet of a node has a majority of its witnesses.

@@ -71,7 +71,11 @@ impl IdentityHandler<'_> {
         } else if self.config.is_witness(self.me.id) && !self.me.lacks_memory(self.coordinator) {
             Memory::OfWitness
         } else if lineage.identity.is_some() || rotation.edition().is_some() {
-            Memory::OfMember
+            if self.store.has_shared() {
+                Memory::OfMemberWithDocuments
+            } else {
+                Memory::OfMember
+            }
         } else {
             Memory::Nothing
         };
@@ -93,7 +97,6 @@ impl IdentityHandler<'_> {
             left_behind: self.attendance.left_behind().collect(),
             tasks: open.count() as u32,
             halts: self.halts.list(self.coordinator).len() as u32,
-            has_documents: self.store.has_shared(),
             setup: self.me.gate.setup(self.config),
             offers_seat: self.robot.is_some() && rotation.is_willing(),
         };

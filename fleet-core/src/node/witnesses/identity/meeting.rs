@@ -65,7 +65,7 @@ impl IdentityHandler<'_> {
     /// Whether this empty witness takes the identity of the `other` card, because two were drawn for one new fleet.
     fn gives_up_draw(&self, own: &Card, (from, other): (NodeId, &Card)) -> bool {
         let is_blank = own.youth.forming == Forming::FromNothing
-            && own.memory == Memory::OfMember
+            && own.memory.is_of_member()
             && !self.lineage.is_ordered();
         let is_older = other.youth.forming != Forming::Over && own.is_outranked_by(other);
         let works = other.has_own_memory() && other.majority == Majority::Working;
@@ -164,7 +164,7 @@ impl IdentityHandler<'_> {
             && !self.yields_to(&own, (from, other))
             && !self.me.gate.is_barred();
         let may_pass =
-            self.awaits_renaming(other) || (own.youth.is_provisional && other.memory == Memory::OfMember);
+            self.awaits_renaming(other) || (own.youth.is_provisional && other.memory.is_of_member());
         // The servers may be back on their old folders after a person has founded the fleet again.
         let is_later = self.is_among_servers()
             && own.has_own_memory()

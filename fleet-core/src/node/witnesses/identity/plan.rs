@@ -79,7 +79,7 @@ pub(super) fn found_with_servers(
     first: &Edition,
     new: Identity,
 ) -> Result<(Identity, Edition), Obstacle> {
-    let members = cards.values().filter(|card| card.memory == Memory::OfMember);
+    let members = cards.values().filter(|card| card.memory.is_of_member());
     let remembered = Vec::from_iter(members.filter_map(|card| card.identity.as_ref()));
     let votes = |it: &Identity| remembered.iter().filter(|other| other.fleet == it.fleet).count();
     let former = remembered.iter().max_by_key(|it| (votes(it), it.generation()));
@@ -157,7 +157,7 @@ pub(super) fn recover(
     let is_kin = |card: &Card| matches!(own.kinship(card), Kinship::Same | Kinship::Ahead);
     let can_begin = |node: &NodeId| {
         cards.get(node).is_some_and(|card| {
-            let is_blank = matches!(card.memory, Memory::Nothing | Memory::OfMember);
+            let is_blank = card.memory == Memory::Nothing || card.memory.is_of_member();
             is_blank && is_kin(card) && card.offers_seat && card.setup == own.setup
         })
     };
